@@ -30,7 +30,19 @@ record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Rep
 
     /** Returns whether this replica was started with the settings of this group, and with its founders if it has any. */
     boolean fits(GroupConfig group) {
-        return config(founders.orElseGet(() -> foundersOf(group))).equals(asFormed(group));
+        return configFor(group).equals(asFormed(group));
+    }
+
+    /** Throws {@link IllegalArgumentException} if this replica was started with other voters or settings. */
+    void requireFits(GroupConfig group) {
+        if (!fits(group)) {
+            throw new IllegalArgumentException("this replica belongs to a group of " + StoredState.describe(group)
+                    + " and cannot be started for one of " + StoredState.describe(configFor(group)));
+        }
+    }
+
+    private GroupConfig configFor(GroupConfig group) {
+        return config(founders.orElseGet(() -> foundersOf(group)));
     }
 
     /** Returns the configuration that the group had when it was formed. */

@@ -112,7 +112,8 @@ public final class Replica implements AutoCloseable {
         ReplicaOptions options = parts.options();
         new FrameLimit(parts.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());
         Log stored = parts.storage().log(parts.group());
-        StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine, setup.config());
+        StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine);
+        state.group().ifPresent(setup::requireFits);
         state.requireCommands(isWitness);
         VersionAgreement.requireSupported(state.version(), parts.version());
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), made));

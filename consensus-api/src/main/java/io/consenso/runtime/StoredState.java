@@ -53,15 +53,12 @@ final class StoredState {
     private boolean changed;
 
     /**
-     * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log, or if
-     * the group was formed with other voters or settings than this replica is started with.
+     * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log.
      *
      * @param storageId the id of this storage; the stored state contains another one if this replica has continued the
      *     group alone
-     * @param config empty if this replica joins an existing group
      */
-    StoredState(Optional<Bytes> stored, long storageId, String engineName, Optional<GroupConfig> config)
-            throws IOException {
+    StoredState(Optional<Bytes> stored, long storageId, String engineName) throws IOException {
         this.engineName = engineName;
         try {
             RuntimeState state = stored.isPresent()
@@ -79,9 +76,7 @@ final class StoredState {
             hasJoined = state.getJoined();
             isOfWitness = state.getWitness();
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
-            if (config.isPresent()) {
-                requireSameGroup(config.get());
-            }
+
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
@@ -99,13 +94,6 @@ final class StoredState {
         if (!writer.isEmpty() && !writer.equals(engineName)) {
             throw new IllegalArgumentException("the log was written by the engine " + writer + " and cannot be read by "
                     + engineName + "; start the replica with " + writer + ", or with an empty storage in a new group");
-        }
-    }
-
-    private void requireSameGroup(GroupConfig config) {
-        if (group.isPresent() && !GroupSetup.asFormed(group.get()).equals(config)) {
-            throw new IllegalArgumentException("this replica belongs to a group of " + describe(group.get())
-                    + " and cannot be started for one of " + describe(config));
         }
     }
 

@@ -175,8 +175,7 @@ public final class SurvivingReplica {
 
     private Stored readLog() throws IOException {
         Log log = node.storage().log(group);
-        StoredState state =
-                new StoredState(log.hardState(), node.storage().storageId(), engine.name(), Optional.empty());
+        StoredState state = new StoredState(log.hardState(), node.storage().storageId(), engine.name());
         GroupConfig config = state.group()
                 .orElseThrow(() ->
                         new IllegalStateException(node.self() + " has never been a member of group '" + group + "'"));

@@ -38,6 +38,34 @@ class QuorumFormationTest {
         simulation.close();
     }
 
+    @Test
+    void aReplicaThatHasJoinedDoesNotRestartWithOtherQuorums() {
+        try (Simulation simulation = new Simulation(1)) {
+            SimulatedCluster<JournalMachine> cluster =
+                    SimulatedCluster.of(simulation, Paxos.engine(), 4, JournalMachine::new);
+            PeerId added = cluster.peers().get(3);
+            cluster.voters(peer -> cluster.peers().subList(0, 3))
+                    .joining(List.of(added))
+                    .start();
+            PeerId leader = cluster.awaitLeader(SOON);
+            PeerId removed = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
+            cluster.await(
+                    cluster.changeMembership(
+                            leader, members -> members.withVoter(added, "").without(removed)),
+                    SOON);
+            cluster.engine(
+                    peer -> Paxos.engine(PaxosOptions.builder().quorums(3, 1).build()));
+
+            cluster.crash(added);
+            cluster.restart(added);
+            simulation.run(Duration.ofMillis(1));
+
+            assertThat(cluster.halted().get(added))
+                    .hasMessageContaining("quorums of 2 for elections and 2 for writes")
+                    .hasMessageContaining("quorums of 3 for elections and 1 for writes");
+        }
+    }
+
     /**
      * Two of five replicas acknowledge a write. One of them loses its disk while the other one is down. The rest must
      * not elect a leader with the vote of the empty disk.
