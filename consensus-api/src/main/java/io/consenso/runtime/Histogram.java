@@ -25,7 +25,7 @@ final class Histogram {
 
     Status.Latency latency() {
         long total = 0;
-        for (int i = 0; i < BUCKETS; i++) {
+        for (int i = bucket(maxMicros.get()); i >= 0; i--) {
             total += counts.get(i);
         }
         return new Status.Latency(total, percentile(total, 0.50), percentile(total, 0.99), maxMicros.get());
@@ -36,7 +36,7 @@ final class Histogram {
         long seen = 0;
         for (int i = 0; i < BUCKETS; i++) {
             seen += counts.get(i);
-            if (seen >= rank && seen > 0) {
+            if (seen >= rank) {
                 return Math.min(upperBound(i), maxMicros.get());
             }
         }

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class LocalRequests {
     /** Where the current thread submits a batch. */
     private static final ThreadLocal<@Nullable LocalRequests> BATCH = new ThreadLocal<>();
+
+    /** How often the loop lane looks for lost messages while requests are open. */
+    private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Requests that expire within this time share one run of the loop lane. */
+    static final long PRECISION_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Proposals proposals;
     private final OwnSession session;
@@ -121,6 +128,15 @@ final class LocalRequests {
 
     int count() {
         return proposals.count() + reads.count();
+    }
+
+    /** Returns when the loop lane must run for the open requests, or {@link Long#MAX_VALUE}. Loop lane. */
+    long wakeAt(long nowNanos) {
+        if (isIdle()) {
+            return Long.MAX_VALUE;
+        }
+        long dueAt = Math.min(proposals.dueAt(), reads.dueAt());
+        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + CHECK_NANOS, dueAt));
     }
 
     boolean isIdle() {

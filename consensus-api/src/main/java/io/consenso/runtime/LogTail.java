@@ -62,7 +62,7 @@ final class LogTail implements LogView {
         change.truncateFrom().ifPresent(this::truncate);
         change.compactTo().ifPresent(this::compact);
         if (!change.entries().isEmpty()) {
-            long bytes = change.entries().stream().mapToLong(Entry::size).sum();
+            long bytes = bytes(change.entries());
             inFlight.add(new InFlight(batch, change.entries().get(0).index(), bytes));
             unsyncedBytes += bytes;
             for (Entry entry : change.entries()) {

@@ -116,6 +116,15 @@ final class Proposals {
         return tail == head && answering == null;
     }
 
+    /** Returns the next deadline, or {@link Long#MAX_VALUE}. */
+    synchronized long dueAt() {
+        Answers answers = answering;
+        if (answers != null && !answers.commands.isEmpty()) {
+            return answers.commands.get(0).deadlineNanos;
+        }
+        return head < tail ? ring[slot(head)].deadlineNanos : Long.MAX_VALUE;
+    }
+
     synchronized boolean hasUnsent() {
         return unsent < tail;
     }

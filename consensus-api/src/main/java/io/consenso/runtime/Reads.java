@@ -30,7 +30,6 @@ final class Reads {
     private static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
     private static final long ASK_AGAIN_NANOS = Duration.ofMillis(500).toNanos();
     private static final long REFUSED_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-    private static final long SWEEP_NANOS = Duration.ofMillis(20).toNanos();
 
     private final int countMax;
     private final Callbacks callbacks;
@@ -145,6 +144,14 @@ final class Reads {
         return !isWatched;
     }
 
+    /** Returns when the next query expires or needs a request for its read index, or {@link Long#MAX_VALUE}. */
+    synchronized long dueAt() {
+        if (isRefused || !waiting.isEmpty()) {
+            return askedAtNanos;
+        }
+        return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.get(0).deadlineNanos();
+    }
+
     /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
     synchronized void take() {
         waiting.addAll(arrived);
@@ -196,14 +203,14 @@ final class Reads {
         if (nowNanos < sweepAtNanos) {
             return false;
         }
-        sweepAtNanos = nowNanos + SWEEP_NANOS;
+        sweepAtNanos = nowNanos + LocalRequests.PRECISION_NANOS;
         expire(waiting, nowNanos, leader);
         asked.forEach(batch -> expire(batch.reads(), nowNanos, leader));
         asked.removeIf(batch -> batch.reads().isEmpty());
         List<Read> late;
         synchronized (this) {
             unanswered.removeIf(read -> read.future().isDone());
-            late = unanswered.stream().filter(read -> read.isLate(nowNanos)).toList();
+            late = late(unanswered, nowNanos);
         }
         if (late.isEmpty()) {
             return false;
@@ -212,8 +219,14 @@ final class Reads {
         return true;
     }
 
+    private static List<Read> late(List<Read> reads, long nowNanos) {
+        return reads.isEmpty()
+                ? List.of()
+                : reads.stream().filter(read -> read.isLate(nowNanos)).toList();
+    }
+
     private void expire(List<Read> reads, long nowNanos, Optional<PeerId> leader) {
-        List<Read> late = reads.stream().filter(read -> read.isLate(nowNanos)).toList();
+        List<Read> late = late(reads, nowNanos);
         if (!late.isEmpty()) {
             reads.removeIf(read -> read.isLate(nowNanos));
             leave(late.size());

@@ -48,7 +48,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
     private static final int INPUTS_PER_RUN = 256;
     private static final long INBOX_BYTES_MAX = 128L << 20;
-    private static final long HOUSEKEEPING_NANOS = Duration.ofMillis(20).toNanos();
+
+    /** How often the loop runs during a transfer of leadership or a change of the members. */
+    private static final long CHANGE_CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Replica.Parts parts;
     private final GroupSetup<M> setup;
@@ -515,16 +517,14 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         forwarder.askForLost(now, progress.leader(), frames::send);
     }
 
-    private boolean hasNoRequests() {
-        return requests.isIdle() && transfer.isIdle() && changes.isIdle();
-    }
-
     /**
      * Returns whether this replica has no work and its whole log is committed. The leader does not tell a witness at once
      * what is committed.
      */
     private boolean isIdle() {
-        return hasNoRequests()
+        return requests.isIdle()
+                && transfer.isIdle()
+                && changes.isIdle()
                 && (setup.isWitness() || progress.commitIndex() == log.tail().lastIndex())
                 && progress.successor().isEmpty()
                 && progress.fetch().isEmpty()
@@ -532,14 +532,16 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     private void armTimer(long wakeIfIdleAt, long now) {
-        long wakeAt = hasNoRequests() ? wakeIfIdleAt : Math.min(wakeIfIdleAt, now + HOUSEKEEPING_NANOS);
+        long changesAt = transfer.isIdle() && changes.isIdle() ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
+        long wakeAt = Math.min(wakeIfIdleAt, Math.min(requests.wakeAt(now), changesAt));
         if (wakeAt < timerAtNanos) {
             timerAtNanos = wakeAt;
             lane.after(Math.max(0, wakeAt - now), () -> {
+                // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
                 if (wakeAt == timerAtNanos) {
                     timerAtNanos = Long.MAX_VALUE;
+                    wake();
                 }
-                wake();
             });
         }
     }

@@ -88,7 +88,7 @@ final class SnapshotServer {
      * thread.
      */
     boolean isServing() {
-        return served().findAny().isPresent();
+        return !served.isEmpty() && served().findAny().isPresent();
     }
 
     private Stream<Served> served() {
