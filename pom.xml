@@ -49,6 +49,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Surefire refers to it late; it must exist where JaCoCo does not set it. -->
     <argLine/>
+    <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU. -->
+    <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m</test.jvm>
+    <forkCount>2</forkCount>
+    <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
+    <jacoco.skip>true</jacoco.skip>
     <!-- A run of all tests prints what fails. The rest is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <surefire.printSummary>false</surefire.printSummary>
@@ -389,7 +394,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} -Xmx1g -Dio.netty.leakDetection.level=paranoid</argLine>
+          <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid</argLine>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Properties.java</include>
@@ -529,7 +534,6 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
-        <jacoco.skip>true</jacoco.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <cyclonedx.skip>true</cyclonedx.skip>

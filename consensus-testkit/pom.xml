@@ -70,7 +70,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Tests parse the pictures; the module itself needs no XML. -->
-          <argLine>@{argLine} -Xmx1g --add-reads io.consenso.testkit=java.xml</argLine>
+          <argLine>@{argLine} ${test.jvm} --add-reads io.consenso.testkit=java.xml</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -102,8 +102,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The tests reuse ports and measure time. -->
+          <forkCount>1</forkCount>
           <!-- As everywhere, and the tests read the log. -->
-          <argLine>@{argLine} -Xmx1g -Dio.netty.leakDetection.level=paranoid --add-reads io.consenso.transport.netty=ch.qos.logback.classic,ch.qos.logback.core</argLine>
+          <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid --add-reads io.consenso.transport.netty=ch.qos.logback.classic,ch.qos.logback.core</argLine>
           <systemPropertyVariables>
             <!-- Counts buffers, so that a test can tell at its end whether one is missing. -->
             <io.netty.customResourceLeakDetector>io.netty.util.LeakPresenceDetector</io.netty.customResourceLeakDetector>

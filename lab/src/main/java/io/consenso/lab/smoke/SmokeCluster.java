@@ -29,7 +29,9 @@ import redis.clients.jedis.exceptions.JedisException;
 final class SmokeCluster implements AutoCloseable {
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final String LOOPBACK = "127.0.0.1";
-    private static final String JAVA_OPTIONS = "-Xmx256m";
+
+    /** The processes live for seconds, so the optimizing compiler would only take CPU time. */
+    private static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
