@@ -15,11 +15,11 @@ import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.EngineObserver;
 import io.consenso.testkit.engine.Violations;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -65,7 +65,7 @@ final class PaxosInvariants implements EngineObserver<Message> {
     private final SlotLedger ledger = new SlotLedger(violations);
     private final AcceptorInvariants acceptors = new AcceptorInvariants(violations, ledger);
     private final BallotOwners owners = new BallotOwners();
-    private final Map<PeerId, PaxosReplica> replicas = new TreeMap<>();
+    private final Map<PeerId, PaxosReplica> replicas = new HashMap<>();
     private IntUnaryOperator q1 = voters -> voters / 2 + 1;
     private IntUnaryOperator q2 = voters -> voters % 2 == 0 && voters >= 4 ? voters / 2 : voters / 2 + 1;
     private SlotVoters voters = new SlotVoters(PaxosOptions.defaults().slotsMax());
@@ -203,7 +203,10 @@ final class PaxosInvariants implements EngineObserver<Message> {
     public void polled(PeerId self, Ready<Message> ready, LogView log) {
         PaxosReplica replica = replica(self);
         Progress progress = ready.progress();
-        reports(self, progress.membership());
+        if (!progress.membership().equals(replica.reported)) {
+            reports(self, progress.membership());
+        }
+        replica.reported = progress.membership();
         long promisedBefore = replica.written.promised();
         ready.sendNow().forEach(send -> prepares(replica, send));
         ready.sendAfterPersist().forEach(send -> prepares(replica, send));

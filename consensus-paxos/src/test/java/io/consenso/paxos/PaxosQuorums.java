@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class PaxosQuorums implements EngineObserver<Message> {
     private final Violations violations = new Violations();
     private final Map<Long, Set<PeerId>> promises = new HashMap<>();
-    private final Map<PeerId, Reader> readers = new TreeMap<>();
+    private final Map<PeerId, Reader> readers = new HashMap<>();
     private IntUnaryOperator q1 = PaxosQuorums::majority;
     private IntUnaryOperator q2 = PaxosQuorums::majority;
     private final int alpha;

@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.Bytes;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The observed state of one replica: what it has written, what is on disk, its snapshot and its chosen slots. */
 final class PaxosReplica {
@@ -32,6 +34,10 @@ final class PaxosReplica {
     long leads;
     HardState written = HardState.INITIAL;
     HardState onDisk = HardState.INITIAL;
+
+    @Nullable
+    Membership reported;
+
     long watermarkChecked;
 
     /** By ballot. Candidacies below the promised ballot are removed. */
@@ -46,6 +52,7 @@ final class PaxosReplica {
     /** The highest slot on disk at the previous poll. */
     long lastOnDisk;
 
+    private long prunedBelow;
     private final Deque<Write> unfinished = new ArrayDeque<>();
     private final Map<Asked, Set<Long>> pieces = new HashMap<>();
 
@@ -152,8 +159,11 @@ final class PaxosReplica {
         chosen = chosenNow;
         floor = floorNow;
         lastOnDisk = recordsOnDisk.isEmpty() ? 0 : recordsOnDisk.lastKey();
-        pieces.keySet().removeIf(asked -> asked.ballot() < written.promised());
-        candidacies.headMap(written.promised(), false).clear();
+        if (prunedBelow != written.promised()) {
+            prunedBelow = written.promised();
+            pieces.keySet().removeIf(asked -> asked.ballot() < written.promised());
+            candidacies.headMap(written.promised(), false).clear();
+        }
         candidacies.values().forEach(Candidacy::polled);
     }
 

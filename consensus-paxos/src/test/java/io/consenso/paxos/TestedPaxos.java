@@ -7,6 +7,7 @@ import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.TestedEngine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
 
@@ -63,6 +64,14 @@ public final class TestedPaxos implements TestedEngine<Message> {
                 : options.toBuilder()
                         .quorums(quorums.election(), quorums.write())
                         .build();
+    }
+
+    @Override
+    public Optional<EngineFactory<Message>> withOtherSettings(int voters) {
+        return voters < 3
+                ? Optional.empty()
+                : Optional.of(new Paxos.Factory(
+                        PaxosClusters.OPTIONS.toBuilder().quorums(voters, 1).build()));
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -49,13 +50,17 @@ import java.util.stream.Collectors;
 final class RaftInvariants implements EngineObserver<Message> {
     private final Function<PeerId, ? extends Log> durable;
     private final Violations violations = new Violations();
-    private final Map<PeerId, Server> servers = new TreeMap<>();
+    private final Map<PeerId, Server> servers = new HashMap<>();
     private final Map<String, PeerId> votes = new HashMap<>();
-    private final Map<String, String> entries = new HashMap<>();
+    private final Map<Place, Content> entries = new HashMap<>();
     private final Map<Long, NavigableMap<Long, Long>> elections = new HashMap<>();
     private final NavigableMap<Long, Long> committed = new TreeMap<>();
     private final Map<Long, Long> committedIn = new HashMap<>();
     private long startedAt;
+
+    private record Place(long index, long term, boolean isOfWitness) {}
+
+    private record Content(Entry.Kind kind, Bytes payload, long termBefore) {}
 
     /** The observed state of a server. */
     private static final class Server {
@@ -154,9 +159,9 @@ final class RaftInvariants implements EngineObserver<Message> {
     private void checkMatching(PeerId self, Entry entry, LogView log) {
         OptionalLong before = log.epochAt(entry.index() - 1);
         if (before.isPresent()) {
-            String seen = entry.kind() + " " + entry.payload() + " after term " + before.getAsLong();
-            String key = entry.index() + "." + entry.epoch() + (entry.kind() == Entry.Kind.OMITTED ? " omitted" : "");
-            String other = entries.putIfAbsent(key, seen);
+            Content seen = new Content(entry.kind(), entry.payload(), before.getAsLong());
+            Place place = new Place(entry.index(), entry.epoch(), entry.kind() == Entry.Kind.OMITTED);
+            Content other = entries.putIfAbsent(place, seen);
             violations.check(
                     other == null || other.equals(seen),
                     "log matching",

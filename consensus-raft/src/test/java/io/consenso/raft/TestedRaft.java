@@ -7,6 +7,7 @@ import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.TestedEngine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Provides Raft to the test suites that run every engine. */
@@ -39,6 +40,12 @@ public final class TestedRaft implements TestedEngine<Message> {
                 .entriesBytesMax(Math.min(limits.bytesMax(), 1 << 20))
                 .uncommittedBytesMax(limits.bytesMax())
                 .build());
+    }
+
+    @Override
+    public Optional<EngineFactory<Message>> withOtherSettings(int voters) {
+        return Optional.of(new Raft.Factory(
+                RaftClusters.OPTIONS.toBuilder().leaseReads(0.01).build()));
     }
 
     @Override

@@ -47,6 +47,7 @@ public abstract class TrialContract {
                 .workload(Workload.registers(6))
                 .electionTimeout(engine.timeout())
                 .engines(engine::factory)
+                .wrongEngine(engine::withOtherSettings)
                 .observe(engine.protocol()::watching)
                 .quorum(engine.protocol()::isQuorum);
     }

@@ -8,6 +8,7 @@ import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.TreeMap;
 /** Knows the members of a group at each committed index. */
 final class CommittedMemberships {
     private final NavigableMap<Long, Membership> byIndex = new TreeMap<>();
+    private final Map<PeerId, Pair> lastEqual = new HashMap<>();
+
+    private record Pair(Membership used, Membership known) {}
 
     /** Adds the membership with which a replica starts. */
     void started(Membership membership) {
@@ -45,7 +49,7 @@ final class CommittedMemberships {
         Membership used = progress.membership();
         if (used.index() <= progress.commitIndex()) {
             return at(progress.commitIndex())
-                    .filter(known -> used.equals(known) || (used.index() == 0 && used.equals(known.without(self))))
+                    .filter(known -> isSame(self, used, known))
                     .isPresent();
         }
         if (!used.contains(self) && used.equals(byIndex.get(used.index()))) {
@@ -54,6 +58,18 @@ final class CommittedMemberships {
         return log.entries(used.index(), used.index() + 1, 1).stream()
                 .anyMatch(entry -> entry.kind() == Entry.Kind.MEMBERSHIP
                         && MembershipCodec.decode(entry.payload()).equals(used));
+    }
+
+    /** Compares two memberships. This is slow and needed at each poll, so the last equal pair is remembered. */
+    private boolean isSame(PeerId self, Membership used, Membership known) {
+        Pair pair = new Pair(used, known);
+        boolean isSame = pair.equals(lastEqual.get(self))
+                || used.equals(known)
+                || (used.index() == 0 && used.equals(known.without(self)));
+        if (isSame) {
+            lastEqual.put(self, pair);
+        }
+        return isSame;
     }
 
     @Override

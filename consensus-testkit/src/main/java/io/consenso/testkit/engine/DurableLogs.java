@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.engine;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,13 +35,15 @@ public final class DurableLogs {
 
         private static Optional<Bytes> unwrap(Bytes stored) {
             try {
-                return UnknownFieldSet.parseFrom(stored.toArray())
-                        .getField(ENGINE_FIELD)
-                        .getLengthDelimitedList()
-                        .stream()
-                        .findFirst()
-                        .map(state -> Bytes.wrap(state.toByteArray()));
-            } catch (InvalidProtocolBufferException e) {
+                CodedInputStream fields = CodedInputStream.newInstance(stored.toArray());
+                for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+                    if (WireFormat.getTagFieldNumber(tag) == ENGINE_FIELD) {
+                        return Optional.of(Bytes.wrap(fields.readByteArray()));
+                    }
+                    fields.skipField(tag);
+                }
+                return Optional.empty();
+            } catch (IOException e) {
                 throw new AssertionError("the runtime's hard state does not parse: " + stored, e);
             }
         }

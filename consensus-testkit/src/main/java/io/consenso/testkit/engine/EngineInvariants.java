@@ -16,6 +16,7 @@ import io.consenso.spi.LogView;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -58,7 +59,7 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
 
     private final Function<PeerId, ? extends Log> durable;
     private final Violations violations = new Violations();
-    private final Map<PeerId, ObservedReplica> observedReplicas = new TreeMap<>();
+    private final Map<PeerId, ObservedReplica> observedReplicas = new LinkedHashMap<>();
     private final NavigableMap<Long, Entry> committed = new TreeMap<>();
     private final Map<Long, String> leaders = new HashMap<>();
     private final ProposalCounts tally = new ProposalCounts();

@@ -8,7 +8,6 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Ready;
 import io.consenso.spi.LogView;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Reports the calls of one engine to its observer. */
 final class ObservedEngine<M> extends ForwardingEngine<M> {
@@ -23,61 +22,61 @@ final class ObservedEngine<M> extends ForwardingEngine<M> {
         this.engines = engines;
     }
 
-    private void tell(Consumer<EngineObserver<M>> news) {
-        engines.observerOf(self, this).ifPresent(news);
+    private EngineObserver<M> observer() {
+        return engines.observerOf(self, this);
     }
 
     @Override
     public void tick(long nowNanos) {
-        tell(observer -> observer.ticked(self, nowNanos));
+        observer().ticked(self, nowNanos);
         super.tick(nowNanos);
     }
 
     @Override
     public void receive(PeerId from, M message) {
-        tell(observer -> observer.received(self, from, message));
+        observer().received(self, from, message);
         super.receive(from, message);
     }
 
     @Override
     public void propose(List<Proposal> proposals) {
-        tell(observer -> observer.proposed(self, proposals));
+        observer().proposed(self, proposals);
         super.propose(proposals);
     }
 
     @Override
     public void read(long readId) {
-        tell(observer -> observer.readAsked(self, readId));
+        observer().readAsked(self, readId);
         super.read(readId);
     }
 
     @Override
     public void forgotten(PeerId peer) {
-        tell(observer -> observer.forgotten(self, peer));
+        observer().forgotten(self, peer);
         super.forgotten(peer);
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        tell(observer -> observer.disconnected(self, peer));
+        observer().disconnected(self, peer);
         super.disconnected(peer);
     }
 
     @Override
     public void persisted(long batch) {
-        tell(observer -> observer.persisted(self, batch));
+        observer().persisted(self, batch);
         super.persisted(batch);
     }
 
     @Override
     public void snapshotTaken(SnapshotMeta meta, long compactTo) {
-        tell(observer -> observer.snapshotTaken(self, meta, compactTo));
+        observer().snapshotTaken(self, meta, compactTo);
         super.snapshotTaken(meta, compactTo);
     }
 
     @Override
     public void snapshotInstalled(SnapshotMeta meta) {
-        tell(observer -> observer.snapshotInstalled(self, meta));
+        observer().snapshotInstalled(self, meta);
         super.snapshotInstalled(meta);
     }
 
@@ -86,7 +85,7 @@ final class ObservedEngine<M> extends ForwardingEngine<M> {
         Ready<M> ready = super.poll();
         engines.remember(self, ready);
         LogView after = ready.persist().isEmpty() ? log : new ChangedLog(log, ready.persist());
-        tell(observer -> observer.polled(self, ready, after));
+        observer().polled(self, ready, after);
         return ready;
     }
 }

@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -33,6 +32,7 @@ import java.util.function.Predicate;
 public final class ObservedEngines<M> implements EngineFactory<M> {
     private final EngineFactory<M> inner;
     private final EngineObserver<M> observer;
+    private final EngineObserver<M> ignoring = new EngineObserver<>() {};
     private final Predicate<PeerId> isUp;
     private final Map<PeerId, Map<M, Deque<PeerId>>> recipients = new TreeMap<>();
     private final Map<PeerId, Engine<M>> newest = new TreeMap<>();
@@ -60,6 +60,16 @@ public final class ObservedEngines<M> implements EngineFactory<M> {
     @Override
     public String name() {
         return inner.name();
+    }
+
+    @Override
+    public String describe(Membership membership) {
+        return inner.describe(membership);
+    }
+
+    @Override
+    public String settings(Membership membership) {
+        return inner.settings(membership);
     }
 
     @Override
@@ -91,10 +101,10 @@ public final class ObservedEngines<M> implements EngineFactory<M> {
         return engine;
     }
 
-    /** Returns the observer of this engine; empty if its process is dead. */
+    /** Returns the observer of this engine, or one that ignores everything if its process is dead. */
     @SuppressWarnings("ReferenceEquality") // that very engine
-    Optional<EngineObserver<M>> observerOf(PeerId self, Engine<M> engine) {
-        return newest.get(self) == engine && isUp.test(self) ? Optional.of(observer) : Optional.empty();
+    EngineObserver<M> observerOf(PeerId self, Engine<M> engine) {
+        return newest.get(self) == engine && isUp.test(self) ? observer : ignoring;
     }
 
     void remember(PeerId self, Ready<M> ready) {

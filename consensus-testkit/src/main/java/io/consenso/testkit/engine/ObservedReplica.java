@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ObservedReplica {
     final PeerId self;
     final int life;
+    private final String name;
     final Map<Long, Bytes> proposals = new HashMap<>();
     final Map<Long, Long> reads = new HashMap<>();
     /** The membership at the last poll. */
@@ -33,6 +34,7 @@ final class ObservedReplica {
     ObservedReplica(PeerId self, @Nullable ObservedReplica before, EngineFactory.Boot boot) {
         this.self = self;
         life = before == null ? 1 : before.life + 1;
+        name = self + " in life " + life;
         lostTo = before == null ? 0 : before.lostTo;
         epochLed = before == null ? 0 : before.epochLed;
         now = boot.nowNanos();
@@ -41,7 +43,7 @@ final class ObservedReplica {
     }
 
     String name() {
-        return self + " in life " + life;
+        return name;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
 import io.consenso.spi.LogView;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Combines several observers. They are called in their order.
@@ -30,70 +29,92 @@ public final class Observers<M> implements EngineObserver<M> {
 
     @Override
     public void booted(PeerId self, EngineFactory.Boot boot) {
-        tell(observer -> observer.booted(self, boot));
+        for (EngineObserver<M> observer : all) {
+            observer.booted(self, boot);
+        }
     }
 
     @Override
     public void ticked(PeerId self, long nowNanos) {
-        tell(observer -> observer.ticked(self, nowNanos));
+        for (EngineObserver<M> observer : all) {
+            observer.ticked(self, nowNanos);
+        }
     }
 
     @Override
     public void received(PeerId self, PeerId from, M message) {
-        tell(observer -> observer.received(self, from, message));
+        for (EngineObserver<M> observer : all) {
+            observer.received(self, from, message);
+        }
     }
 
     @Override
     public void proposed(PeerId self, List<Engine.Proposal> proposals) {
-        tell(observer -> observer.proposed(self, proposals));
+        for (EngineObserver<M> observer : all) {
+            observer.proposed(self, proposals);
+        }
     }
 
     @Override
     public void readAsked(PeerId self, long readId) {
-        tell(observer -> observer.readAsked(self, readId));
+        for (EngineObserver<M> observer : all) {
+            observer.readAsked(self, readId);
+        }
     }
 
     @Override
     public void forgotten(PeerId self, PeerId peer) {
-        tell(observer -> observer.forgotten(self, peer));
+        for (EngineObserver<M> observer : all) {
+            observer.forgotten(self, peer);
+        }
     }
 
     @Override
     public void disconnected(PeerId self, PeerId peer) {
-        tell(observer -> observer.disconnected(self, peer));
+        for (EngineObserver<M> observer : all) {
+            observer.disconnected(self, peer);
+        }
     }
 
     @Override
     public void persisted(PeerId self, long batch) {
-        tell(observer -> observer.persisted(self, batch));
+        for (EngineObserver<M> observer : all) {
+            observer.persisted(self, batch);
+        }
     }
 
     @Override
     public void snapshotTaken(PeerId self, SnapshotMeta meta, long compactTo) {
-        tell(observer -> observer.snapshotTaken(self, meta, compactTo));
+        for (EngineObserver<M> observer : all) {
+            observer.snapshotTaken(self, meta, compactTo);
+        }
     }
 
     @Override
     public void snapshotInstalled(PeerId self, SnapshotMeta meta) {
-        tell(observer -> observer.snapshotInstalled(self, meta));
+        for (EngineObserver<M> observer : all) {
+            observer.snapshotInstalled(self, meta);
+        }
     }
 
     @Override
     public void polled(PeerId self, Ready<M> ready, LogView log) {
-        tell(observer -> observer.polled(self, ready, log));
+        for (EngineObserver<M> observer : all) {
+            observer.polled(self, ready, log);
+        }
     }
 
     @Override
     public void leaves(PeerId from, PeerId to, M message) {
-        tell(observer -> observer.leaves(from, to, message));
+        for (EngineObserver<M> observer : all) {
+            observer.leaves(from, to, message);
+        }
     }
 
     @Override
     public void diskLost(PeerId self) {
-        tell(observer -> observer.diskLost(self));
-    }
-
-    private void tell(Consumer<EngineObserver<M>> news) {
-        all.forEach(news);
+        for (EngineObserver<M> observer : all) {
+            observer.diskLost(self);
+        }
     }
 }

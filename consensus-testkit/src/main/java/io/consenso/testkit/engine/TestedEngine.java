@@ -4,6 +4,7 @@ package io.consenso.testkit.engine;
 
 import io.consenso.engine.EngineFactory;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -22,6 +23,11 @@ public interface TestedEngine<M> {
 
     /** Returns the factory for a trial with these limits. */
     EngineFactory<M> factory(EngineLimits limits);
+
+    /** Returns a factory with other settings, which a group with this number of voters must refuse. Default: none. */
+    default Optional<EngineFactory<M>> withOtherSettings(int voters) {
+        return Optional.empty();
+    }
 
     /** Returns the approximate election timeout of {@link #factory()}. */
     Duration timeout();

@@ -49,9 +49,12 @@ public final class UnsyncedBytes<M> implements EngineObserver<M> {
 
     @Override
     public void polled(PeerId self, Ready<M> ready, LogView log) {
-        long bytes = ready.persist().entries().stream().mapToLong(Entry::size).sum();
-        if (bytes == 0) {
+        if (ready.persist().entries().isEmpty()) {
             return;
+        }
+        long bytes = 0;
+        for (Entry entry : ready.persist().entries()) {
+            bytes += entry.size();
         }
         Unsynced unsynced = of(self);
         unsynced.writes.addLast(new Write(ready.batch(), bytes));

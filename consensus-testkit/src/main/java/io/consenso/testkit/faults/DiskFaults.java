@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults of disks within the limits that a group must survive, and acts as the operator who repairs them. */
@@ -93,7 +94,7 @@ final class DiskFaults {
             case ROT_ENTRY -> damage(node, () -> disk.damageEntryAt(fault.number() / 1000.0));
             case ROT_SNAPSHOT -> damage(node, disk::damageSnapshots);
             case LOST_DISK -> damage(node, () -> lose(node));
-            case WIPED_DISK -> damage(node, () -> wipe(node));
+            case WIPED_DISK -> damage(node, this::hasJoinedOrIsLate, () -> wipe(node));
             default -> throw new IllegalArgumentException("no fault of a disk: " + fault);
         };
     }
@@ -125,7 +126,12 @@ final class DiskFaults {
     }
 
     private @Nullable Runnable damage(SimulatedNode node, Damage how) {
-        if (!target.hasOperator() || !isFormed() || !isAllowed(node) || !how.happens()) {
+        return damage(node, this::hasJoined, how);
+    }
+
+    /** Damages the disk if all nodes fulfil the condition. Until a group is formed, it needs every disk. */
+    private @Nullable Runnable damage(SimulatedNode node, Predicate<SimulatedNode> isReady, Damage how) {
+        if (!target.hasOperator() || !target.nodes().stream().allMatch(isReady) || !isAllowed(node) || !how.happens()) {
             return null;
         }
         damaged.add(node);
@@ -140,9 +146,13 @@ final class DiskFaults {
         };
     }
 
-    /** Returns whether every node has joined the group. Before that, the group needs every disk. */
-    private boolean isFormed() {
-        return target.nodes().stream().allMatch(node -> node.disk().everIndex() > 0);
+    private boolean hasJoined(SimulatedNode node) {
+        return node.disk().safeLastIndex() > 0 || damagedEver.contains(node.peer());
+    }
+
+    /** A node that starts late can still join after a disk is wiped, because the empty replica answers it. */
+    private boolean hasJoinedOrIsLate(SimulatedNode node) {
+        return hasJoined(node) || processes.isLate(node);
     }
 
     private boolean isAllowed(SimulatedNode node) {
@@ -194,6 +204,10 @@ final class DiskFaults {
     }
 
     private void replace(SimulatedNode node) {
+        if (!target.nodes().stream().allMatch(this::hasJoined)) {
+            target.simulation().after(OPERATOR_INTERVAL, () -> replace(node));
+            return;
+        }
         node.crash();
         processes.preventRestart(node);
         replaceWhenSafe(node);

@@ -35,6 +35,8 @@ public enum FaultKind {
     OLDER_BUILD(Part.PROCESS, Where.NODE, Limit.DOWN, 1, 1, 3, "%n runs an older build (-%p) for %d"),
     /** A node is restarted with other voters than its group, which must be refused. The number selects them. */
     OTHER_VOTERS(Part.PROCESS, Where.NODE, Limit.DOWN, 1, 1, 999, "%n is started with wrong voters (%p) for %d"),
+    /** A node is restarted with other settings than its group, such as quorum sizes, which must be refused. */
+    OTHER_SETTINGS(Part.PROCESS, Where.NODE, Limit.DOWN, 1, "%n is started with wrong settings for %d"),
     /** The power of all nodes fails. The nodes restart one after the other. */
     BLACKOUT(Part.PROCESS, Where.NONE, Limit.NONE, 3, "all lose power; they are back one after the other within %d"),
     /** A process is paused. All delayed tasks then run at once. */

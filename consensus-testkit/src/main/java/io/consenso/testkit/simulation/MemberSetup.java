@@ -21,6 +21,8 @@ public record MemberSetup(Kind kind, long number) {
         /** The build. It supports only older versions of commands, and must not start if the group has a newer one. */
         OLDER_BUILD,
         /** The voters. They must not differ: the replica must refuse to start once the group is formed. */
-        OTHER_VOTERS
+        OTHER_VOTERS,
+        /** Settings of the engine that must not differ either, such as the sizes of quorums. */
+        OTHER_SETTINGS
     }
 }

@@ -62,6 +62,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     private Function<PeerId, ? extends EngineFactory<?>> engines;
     private Function<PeerId, ReplicaOptions> options = peer -> ReplicaOptions.defaults();
     private Function<PeerId, ? extends Collection<PeerId>> voters;
+    private Optional<EngineFactory<?>> wrongEngine = Optional.empty();
     private List<PeerId> formWithout = List.of();
     private Set<PeerId> joining = new TreeSet<>();
     private Set<PeerId> witnesses = Set.of();
@@ -110,6 +111,12 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return this;
     }
 
+    /** Sets the engine for {@link MemberSetup.Kind#OTHER_SETTINGS}. */
+    public SimulatedCluster<S> wrongEngine(EngineFactory<?> engine) {
+        wrongEngine = Optional.of(engine);
+        return this;
+    }
+
     /** Sets the voters that each replica is given from its next start on. Default: all members. */
     public SimulatedCluster<S> voters(Function<PeerId, ? extends Collection<PeerId>> votersOf) {
         voters = votersOf;
@@ -135,7 +142,9 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** Returns the members that have a state machine, in the order of their names. */
     public List<PeerId> peersWithData() {
-        return peers().stream().filter(peer -> !isWitness(peer)).toList();
+        return witnesses.isEmpty()
+                ? peers()
+                : peers().stream().filter(peer -> !isWitness(peer)).toList();
     }
 
     /** Starts these replicas from now on with {@link Replica.Builder#join}. */
@@ -195,7 +204,8 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** Sets the setup of a member from its next start on. Returns false if this cluster does not support it. */
     public boolean setUp(PeerId peer, MemberSetup setup) {
-        boolean isKnown = knownSetups.contains(setup.kind());
+        boolean isKnown = knownSetups.contains(setup.kind())
+                && (setup.kind() != MemberSetup.Kind.OTHER_SETTINGS || wrongEngine.isPresent());
         if (isKnown) {
             setups.put(peer, setup);
         }
@@ -373,11 +383,9 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     }
 
     private Replica start(SimulatedNode node, S machine, boolean replaceLostStorage) throws IOException {
-        // The storage records the voters once it belongs to a group.
-        boolean isMisconfigured = setup(node.peer()).kind() == MemberSetup.Kind.OTHER_VOTERS
-                && node.disk().lastIndex() > 0
-                && !joining.contains(node.peer());
-        Collection<PeerId> founders = isMisconfigured ? otherVoters(node.peer()) : voters.apply(node.peer());
+        boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS) && !joining.contains(node.peer());
+        boolean hasOtherSettings = isMisconfigured(node, MemberSetup.Kind.OTHER_SETTINGS);
+        Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
         boolean joins = joining.contains(node.peer());
         Replica.Builder builder = Node.start(
                         transports.apply(node, node.transport()),
@@ -391,7 +399,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
                 .witnesses(witnesses.stream()
                         .filter(peer -> joins ? peer.equals(node.peer()) : founders.contains(peer))
                         .toList())
-                .engine(engines.apply(node.peer()))
+                .engine(hasOtherSettings ? wrongEngine.orElseThrow() : engines.apply(node.peer()))
                 .stateMachine(TimedMachine.of(node, machine))
                 .options(options.apply(node.peer()))
                 .replaceLostStorage(replaceLostStorage)
@@ -401,10 +409,15 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
         listeners.forEach(listenerOf -> builder.listener(listenerOf.apply(node.peer())));
         Replica replica = builder.start();
-        if (isMisconfigured) {
-            throw new AssertionError(node.peer() + " started with other voters than its group has");
+        if (hasOtherVoters || hasOtherSettings) {
+            throw new AssertionError(node.peer() + " started with other voters or settings than its group has");
         }
         return replica;
+    }
+
+    /** The storage records the voters and the settings once it belongs to a group. */
+    private boolean isMisconfigured(SimulatedNode node, MemberSetup.Kind kind) {
+        return setup(node.peer()).kind() == kind && node.disk().lastIndex() > 0;
     }
 
     /** Returns a wrong set of voters: the replica alone, one too few, or one that does not exist. */

@@ -29,7 +29,7 @@ final class CheckedMachine<S extends ReplicatedState> {
     private final S machine;
     private final AgreementCheck agreement;
     private final ToLongFunction<? super S> digest;
-    private final int extraBytes;
+    private final Environment.StateSize size;
     private final Runnable capturing;
     private final IntConsumer raised;
     private int applied;
@@ -38,7 +38,7 @@ final class CheckedMachine<S extends ReplicatedState> {
     /**
      * Wraps a new state machine.
      *
-     * @param extraBytes the number of bytes to add to every snapshot, to simulate a larger state
+     * @param size the bytes to add to snapshots and replies, to simulate a larger state
      * @param capturing runs before each snapshot and may throw
      * @param raised receives each new version of the group
      */
@@ -47,14 +47,14 @@ final class CheckedMachine<S extends ReplicatedState> {
             S machine,
             AgreementCheck agreement,
             ToLongFunction<? super S> digest,
-            int extraBytes,
+            Environment.StateSize size,
             Runnable capturing,
             IntConsumer raised) {
         this.peer = peer;
         this.machine = machine;
         this.agreement = agreement;
         this.digest = digest;
-        this.extraBytes = extraBytes;
+        this.size = size;
         this.capturing = capturing;
         this.raised = raised;
     }
@@ -123,7 +123,7 @@ final class CheckedMachine<S extends ReplicatedState> {
                     DataOutputStream data = new DataOutputStream(out);
                     data.writeInt(held);
                     data.writeLong(chain);
-                    data.write(new byte[extraBytes]);
+                    data.write(new byte[size.bytes()]);
                     data.flush();
                     captured.writeTo(out);
                 }
@@ -139,7 +139,7 @@ final class CheckedMachine<S extends ReplicatedState> {
             DataInputStream data = new DataInputStream(in);
             int held = data.readInt();
             long chain = data.readLong();
-            data.readFully(new byte[extraBytes]);
+            data.skipNBytes(size.bytes());
             machine.restore(in);
             applied = held;
             agreement.restored(peer, held, chain);
@@ -155,7 +155,8 @@ final class CheckedMachine<S extends ReplicatedState> {
 
         @Override
         public Bytes apply(Command command) {
-            return noted(command, Tagged.operation(command.payload()), () -> inner.apply(Tagged.untagged(command)));
+            return size.padded(
+                    noted(command, Tagged.operation(command.payload()), () -> inner.apply(Tagged.untagged(command))));
         }
     }
 

@@ -34,12 +34,13 @@ final class Client {
     private final Workload workload;
     private final int number;
     private final RandomGenerator random;
-    private final Duration thinking;
+    private final Environment environment;
     private final Load load;
     private final RequestPattern pattern;
     private final Sent sent;
     private PeerId contact;
     private boolean stopped;
+    private long pausedUntil;
 
     /** A callback for every request. */
     interface Sent {
@@ -51,7 +52,7 @@ final class Client {
             History history,
             Workload workload,
             int number,
-            Duration thinking,
+            Environment environment,
             Load load,
             Sent sent) {
         this.simulation = cluster.simulation();
@@ -59,7 +60,7 @@ final class Client {
         this.history = history;
         this.workload = workload;
         this.number = number;
-        this.thinking = thinking;
+        this.environment = environment;
         this.load = load;
         this.sent = sent;
         pattern = load.pattern(number);
@@ -69,7 +70,7 @@ final class Client {
 
     void start() {
         switch (pattern) {
-            case CLOSED_LOOP -> later(thinking, this::askAndWait);
+            case CLOSED_LOOP -> later(environment.thinking(), this::askAndWait);
             case READS -> later(load.interval(), this::askAndGoOn);
             case WRITES -> later(load.interval().multipliedBy(4), this::askAndGoOn);
             case BURSTS -> later(BETWEEN_BURSTS, this::burst);
@@ -86,8 +87,14 @@ final class Client {
         stopped = true;
     }
 
+    /** Sends the request that is due next, and no further one within this time. */
+    void pause(Duration time) {
+        pausedUntil = simulation.now() + time.toNanos();
+    }
+
     private void later(Duration mean, Runnable action) {
-        simulation.after(Duration.ofNanos(random.nextLong(2 * mean.toNanos())), () -> {
+        long paused = Math.max(0, pausedUntil - simulation.now());
+        simulation.after(Duration.ofNanos(paused + random.nextLong(2 * mean.toNanos())), () -> {
             if (!stopped) {
                 action.run();
             }
@@ -190,17 +197,22 @@ final class Client {
     }
 
     private CompletableFuture<Bytes> follow(PeerId peer, Invocation invocation, CompletableFuture<Bytes> answer) {
-        CompletableFuture<Bytes> noted = answer.whenComplete(
-                (reply, failure) -> note(invocation.operation(), invocation.traced(), reply, failure));
+        CompletableFuture<Bytes> noted = answer.whenComplete((reply, failure) -> note(invocation, reply, failure));
         sent.sent(peer, invocation.operation(), answer);
         return noted;
     }
 
-    private void note(long id, long traced, @Nullable Bytes reply, @Nullable Throwable failure) {
-        history.complete(id, reply, failure);
+    private void note(Invocation invocation, @Nullable Bytes reply, @Nullable Throwable failure) {
+        long id = invocation.operation();
+        history.complete(
+                id,
+                reply == null || invocation.request().isQuery()
+                        ? reply
+                        : environment.state().unpadded(reply),
+                failure);
         if (simulation.trace().isRecording()) {
             Operation.Outcome outcome = history.operations().get((int) id).outcome();
-            simulation.trace().completed(traced, Trace.Outcome.valueOf(outcome.name()), text(id));
+            simulation.trace().completed(invocation.traced(), Trace.Outcome.valueOf(outcome.name()), text(id));
         }
     }
 

@@ -6,6 +6,7 @@ import io.consenso.testkit.history.History;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.trial.Load.RequestPattern;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,9 +39,9 @@ final class Clients {
             deadlines.sent(peer, operation, answer);
         };
         for (int number = 0; number < environment.clients(); number++) {
-            clients.add(new Client(cluster, history, workload, number, environment.thinking(), load, sent));
+            clients.add(new Client(cluster, history, workload, number, environment, load, sent));
         }
-        reader = new Client(cluster, history, workload, clients.size(), environment.thinking(), load, sent);
+        reader = new Client(cluster, history, workload, clients.size(), environment, load, sent);
     }
 
     void start() {
@@ -61,6 +62,11 @@ final class Clients {
      */
     void endOverload() {
         clients.stream().filter(Client::mayOverload).forEach(Client::stop);
+    }
+
+    /** Pauses all clients, because waiting under load costs much time and shows little. */
+    void pause(Duration time) {
+        clients.forEach(client -> client.pause(time));
     }
 
     /** Stops all clients. They still send requests on demand. */

@@ -30,11 +30,15 @@ final class Costs {
     /** The maximum was 3. A replica that installs one snapshot after the other never catches up. */
     private static final int INSTALLATIONS = 6;
 
+    /** Sessions store 16 MiB of replies. The rest is for the state machine. */
+    private static final long SNAPSHOT_BYTES = 20 << 20;
+
     private final Map<PeerId, Integer> installations = new HashMap<>();
     private int replacedDisks;
     private long loggedBytes;
     private long entries;
     private long elections;
+    private long openAtElections;
 
     /** Returns an observer that counts the bytes that all replicas write to their logs. */
     <M> EngineObserver<M> log() {
@@ -56,8 +60,10 @@ final class Costs {
         };
     }
 
-    void elected() {
+    /** Counts an election. The new leader may log the open requests again. */
+    void elected(long openRequests) {
         elections++;
+        openAtElections += openRequests;
     }
 
     long elections() {
@@ -84,14 +90,24 @@ final class Costs {
                 "snapshots installed to catch up once: " + installations);
     }
 
-    /** Returns an error if the logs are too long for the applied commands. */
-    Optional<String> excessLogging(int replicas, long commands, long commandBytes) {
+    Optional<String> excessSnapshot(long bytes) {
+        return when(bytes > SNAPSHOT_BYTES, "a snapshot of a small state has " + bytes + " bytes");
+    }
+
+    /**
+     * Returns an error if the logs are too long for the commands that were sent.
+     *
+     * @param maySessionsExpire whether commands may have been logged in an expired session first
+     */
+    Optional<String> excessLogging(int replicas, long commands, long commandBytes, boolean maySessionsExpire) {
         long logs = (long) replicas + replacedDisks;
         long useful = logs * (commandBytes + commands * COMMAND_OVERHEAD);
         long logged = loggedBytes - entries * ENTRY_OVERHEAD;
+        double times =
+                LOGGED_PER_USEFUL_BYTE + (maySessionsExpire ? 1 : 0) + (double) openAtElections / Math.max(1, commands);
         return when(
-                logged > LOGGED_PER_USEFUL_BYTE * useful + SMALL,
-                logged + " bytes of commands written to logs for " + useful + " that were applied: " + commands
+                logged > times * useful + SMALL,
+                logged + " bytes of commands written to logs for " + useful + " that were sent:  " + commands
                         + " commands on " + logs + " disks, in " + entries + " entries in all");
     }
 

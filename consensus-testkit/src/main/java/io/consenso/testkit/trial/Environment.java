@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial;
 
+import io.consenso.Bytes;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.LinkOptions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -46,9 +48,21 @@ record Environment(
      * @param bytes the additional size of a snapshot
      * @param writing how long it takes to write a snapshot
      * @param restoring how long it takes to restore a snapshot
+     * @param replyBytes the additional size of each reply to a command, which the sessions store
      */
-    record StateSize(int bytes, Duration writing, Duration restoring) {
-        static final StateSize SMALL = new StateSize(0, Duration.ZERO, Duration.ZERO);
+    record StateSize(int bytes, Duration writing, Duration restoring, int replyBytes) {
+        static final StateSize SMALL = new StateSize(0, Duration.ZERO, Duration.ZERO, 0);
+
+        Bytes padded(Bytes reply) {
+            return replyBytes == 0 ? reply : Bytes.wrap(Arrays.copyOf(reply.toArray(), reply.length() + replyBytes));
+        }
+
+        /** Returns a copy, so that the history does not keep the long reply in memory. */
+        Bytes unpadded(Bytes reply) {
+            return replyBytes == 0
+                    ? reply
+                    : Bytes.wrap(reply.slice(0, reply.length() - replyBytes).toArray());
+        }
     }
 
     static Environment draw(
@@ -56,7 +70,8 @@ record Environment(
             List<Integer> replicas,
             List<Integer> clients,
             Duration electionTimeout,
-            boolean drawsLimits) {
+            boolean drawsLimits,
+            boolean isActive) {
         Environment fast = new Environment(
                 replicas.get(random.nextInt(replicas.size())),
                 links(random),
@@ -70,8 +85,29 @@ record Environment(
             case 0, 1 -> drawsLimits ? fast.withSlowLinks(random) : fast;
             case 2 -> fast.withSlowState(random);
             case 3 -> drawsLimits ? fast.withSmallLimits(random) : fast;
+            case 4 ->
+                drawsLimits && isActive && fast.replicas() <= 3 && random.nextInt(8) == 0
+                        ? fast.withLongReplies()
+                        : fast;
             default -> fast;
         };
+    }
+
+    /** Uses replies that exceed what sessions store. Snapshots contain them, so they are rare and have large pieces. */
+    private Environment withLongReplies() {
+        ReplicaOptions rare = options.toBuilder()
+                .snapshotEvery(32, 1 << 20, Duration.ofHours(1))
+                .snapshotChunkBytes(1 << 20)
+                .build();
+        return new Environment(
+                replicas,
+                LinkOptions.reliable(),
+                disk,
+                rare,
+                2,
+                Duration.ofMillis(400),
+                limits,
+                new StateSize(0, Duration.ZERO, Duration.ZERO, 512 << 10));
     }
 
     /** Uses bounds of a few kilobytes, which clients reach within seconds when something hangs. */
@@ -117,14 +153,15 @@ record Environment(
                 clients,
                 thinking,
                 new EngineLimits(timeout, limits.bytesMax()),
-                new StateSize(chunk * random.nextInt(20), Duration.ZERO, Duration.ZERO));
+                new StateSize(chunk * random.nextInt(20), Duration.ZERO, Duration.ZERO, 0));
     }
 
     /** Uses a state that takes up to 20 seconds to write or to restore. Both would make snapshots rare. */
     private Environment withSlowState(RandomGenerator random) {
         Duration time = Duration.ofMillis(random.nextLong(20_000));
-        StateSize slow =
-                random.nextInt(3) == 0 ? new StateSize(0, time, Duration.ZERO) : new StateSize(0, Duration.ZERO, time);
+        StateSize slow = random.nextInt(3) == 0
+                ? new StateSize(0, time, Duration.ZERO, 0)
+                : new StateSize(0, Duration.ZERO, time, 0);
         return new Environment(
                 replicas,
                 links,
@@ -169,6 +206,10 @@ record Environment(
     /** Returns whether replicas can keep only a few kilobytes for a disk that hangs. */
     boolean hasSmallLimits() {
         return limits.bytesMax() < BYTES_MAX;
+    }
+
+    boolean hasLongReplies() {
+        return state.replyBytes() > 0;
     }
 
     boolean isSlow() {

@@ -192,7 +192,7 @@ final class Group<S extends ReplicatedState> {
                 trial.newMachine(),
                 agreement,
                 trial::digest,
-                environment.state().bytes(),
+                environment.state(),
                 application::captures,
                 version -> versions.raised(peer, version, membersWithCommands(peer)));
         versions.started(peer, version(peer));
@@ -253,7 +253,10 @@ final class Group<S extends ReplicatedState> {
         @Override
         public void onRole(Role role, long epoch) {
             if (role == Role.LEADER) {
-                costs.elected();
+                costs.elected(cluster.peers().stream()
+                        .flatMap(each -> cluster.replica(each).stream())
+                        .mapToLong(replica -> replica.status().pending())
+                        .sum());
             }
         }
 

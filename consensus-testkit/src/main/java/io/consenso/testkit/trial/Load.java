@@ -19,6 +19,10 @@ import java.util.random.RandomGenerator;
  * @param pendingBytesMax the maximum number of bytes of waiting commands at a replica
  */
 record Load(List<RequestPattern> patterns, Duration interval, int burst, int pendingMax, long pendingBytesMax) {
+    /** Two clients, one of which sends bursts. */
+    static final Load BURSTS = new Load(
+            List.of(RequestPattern.CLOSED_LOOP, RequestPattern.BURSTS), Duration.ofMillis(40), 96, 65_536, 64 << 20);
+
     /** How a client sends its requests. */
     enum RequestPattern {
         /** Waits for each answer, and then for a random time before the next request. */

@@ -69,6 +69,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private Optional<AssertionError> finding = Optional.empty();
     private long slept;
 
+    /** The time limits for requests count from this time at the earliest, because the faults have after-effects. */
+    private long settledAt;
+
     Run(Trial<S> trial, long seed, Optional<FaultSchedule> given, Trace trace) {
         this.trial = trial;
         simulation = new Simulation(seed, trace);
@@ -83,7 +86,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 trial.faults(environment.replicas()),
                 environment.replicas(),
                 trial.faultyFor()));
-        Load load = Load.draw(simulation.random("load"), environment.clients());
+        Load load = environment.hasLongReplies()
+                ? Load.BURSTS
+                : Load.draw(simulation.random("load"), environment.clients());
         application = new Application(simulation, this::found);
         group = new Group<>(trial, simulation, environment, load, application, this::found);
         cluster = group.cluster();
@@ -115,6 +120,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         clients.start();
         watchTraffic(0);
         watchDeadlines();
+        if (environment.hasLongReplies()) {
+            watchSnapshots();
+        }
         pass(trial.faultyFor());
         group.faults().stopAndMend();
         application.calm();
@@ -161,6 +169,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         return 2L * 4 * piecesOfSnapshot() * environment.replicas();
     }
 
+    /** The replies that sessions store are bounded. Each snapshot contains them. */
+    private void watchSnapshots() {
+        costs.excessSnapshot(snapshotBytes()).ifPresent(excess -> found(new AssertionError(excess)));
+        simulation.after(Duration.ofMillis(500), this::watchSnapshots);
+    }
+
     /** Every request is answered before its deadline, also during faults. */
     private void watchDeadlines() {
         clients.overdue()
@@ -174,7 +188,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private void serves() {
         cluster.awaitLeader(timeouts(10).plus(environment.state().restoring()));
         awaitAllMembers();
-        pass(timeouts(5));
+        settledAt = simulation.now() + timeouts(5).toNanos();
         cluster.peersWithData().forEach(this::serves);
     }
 
@@ -201,9 +215,11 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (environment.replicas() < 3) {
             return;
         }
+        passWithoutLoadUntil(settledAt);
         if (group.faults().injected().containsKey(FaultKind.REPLAY)) {
             // A repeated heartbeat of the crashed leader would delay the election.
-            pass(LATE_FRAMES);
+            passWithoutLoadUntil(
+                    trial.faultyFor().plus(LATE_FRAMES).plus(timeouts(1)).toNanos());
         }
         PeerId leader = awaitLeaderOfAll();
         PeerId follower = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
@@ -241,7 +257,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         cluster.node(leader).disk().stall(timeouts(30));
         pass(timeouts(10));
         cluster.peersWithData().stream().filter(peer -> !peer.equals(leader)).forEach(this::serves);
-        pass(Duration.ofNanos(Math.max(0, end - simulation.now())));
+        passWithoutLoadUntil(end);
     }
 
     /**
@@ -271,13 +287,16 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     /** Returns the number of pieces of the longest snapshot. */
     private long piecesOfSnapshot() {
-        long bytes = cluster.nodes().stream()
+        return snapshotBytes() / environment.options().snapshotChunkBytes();
+    }
+
+    private long snapshotBytes() {
+        return cluster.nodes().stream()
                 .filter(SimulatedNode::isUp)
                 .flatMap(node -> node.storage().snapshots(Group.NAME).latest().stream())
                 .mapToLong(SnapshotStore.Stored::length)
                 .max()
                 .orElse(0);
-        return bytes / environment.options().snapshotChunkBytes();
     }
 
     private void clientsStop() {
@@ -296,7 +315,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * end of the faults.
      */
     private void serves(PeerId peer, boolean isQuery) {
-        long deadline = simulation.now() + timeToCatchUp().toNanos();
+        long deadline = Math.max(simulation.now(), settledAt) + timeToCatchUp().toNanos();
         boolean isServed = false;
         while (!isServed) {
             require(simulation.now() < deadline, peer + " answers no " + (isQuery ? "query" : "command"));
@@ -330,13 +349,16 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (!environment.links().inOrder() || !trial.isActive()) {
             return;
         }
-        List<Operation> applied = history.operations().stream()
-                .filter(operation -> group.agreement().timesApplied(operation.id()) > 0)
+        List<Operation> sent = history.operations().stream()
+                .filter(operation ->
+                        operation.kind() == Operation.Kind.COMMAND && operation.outcome() != Outcome.FAILED)
                 .toList();
-        long bytes = applied.stream()
+        long bytes = sent.stream()
                 .mapToLong(operation -> operation.asked().length() + Long.BYTES)
                 .sum();
-        requireNone(costs.excessLogging(environment.replicas(), applied.size(), bytes));
+        boolean maySessionsExpire = environment.options().sessionTtl().toNanos() < simulation.now()
+                || group.faults().injected().containsKey(FaultKind.CLOCK_JUMP);
+        requireNone(costs.excessLogging(environment.replicas(), sent.size(), bytes, maySessionsExpire));
     }
 
     private void requireNone(Optional<String> excess) {
@@ -429,6 +451,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                     .sum();
             effects.put("slow " + what.name().toLowerCase(Locale.ROOT).replace('_', ' '), times);
         }
+        effects.put(
+                "long replies",
+                environment.hasLongReplies() ? (long) group.agreement().size() : 0);
         effects.put("replica sleeps", slept);
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) group.faults().wiped().size());
@@ -442,6 +467,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         finding.ifPresent(error -> {
             throw error;
         });
+    }
+
+    private void passWithoutLoadUntil(long end) {
+        Duration time = Duration.ofNanos(Math.max(0, end - simulation.now()));
+        clients.pause(time);
+        pass(time);
     }
 
     private boolean hasFinding() {
@@ -464,15 +495,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         return environment.limits().electionTimeout().multipliedBy(count);
     }
 
-    /**
-     * Returns this number of election timeouts, plus the time to fetch and restore a snapshot of this state over these
-     * links.
-     */
     /** With small limits, a replica receives the missing entries in many small messages. */
     private Duration timeToCatchUp() {
         return timeoutsToCatchUp(environment.hasSmallLimits() ? 60 : 10);
     }
 
+    /** Returns this number of election timeouts, plus the time to fetch and restore a snapshot. */
     private Duration timeoutsToCatchUp(int count) {
         return timeouts(count).plus(environment.catchingUp());
     }

@@ -32,6 +32,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -90,6 +91,7 @@ public final class Trial<S extends ReplicatedState> {
     private Duration faultyFor = Duration.ofSeconds(20);
     private Duration electionTimeout = Duration.ofSeconds(1);
     private Optional<Function<EngineLimits, ? extends EngineFactory<?>>> engines = Optional.empty();
+    private IntFunction<Optional<? extends EngineFactory<?>>> wrongEngine = voters -> Optional.empty();
     private ToLongFunction<? super S> digest = state -> 0;
 
     private Trial(EngineFactory<?> engine, Supplier<S> machine) {
@@ -149,6 +151,15 @@ public final class Trial<S extends ReplicatedState> {
      */
     public Trial<S> engines(Function<EngineLimits, ? extends EngineFactory<?>> maker) {
         engines = Optional.of(maker);
+        return this;
+    }
+
+    /**
+     * Sets an engine with settings that the group must refuse, such as other quorums, for each number of voters. Some
+     * replicas are restarted with it by mistake. Default: none.
+     */
+    public Trial<S> wrongEngine(IntFunction<Optional<? extends EngineFactory<?>>> ofVoters) {
+        wrongEngine = ofVoters;
         return this;
     }
 
@@ -289,7 +300,7 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     Environment environment(RandomGenerator random) {
-        return Environment.draw(random, replicas, clients, electionTimeout, engines.isPresent());
+        return Environment.draw(random, replicas, clients, electionTimeout, engines.isPresent(), isActive());
     }
 
     EngineFactory<?> engine(EngineLimits limits) {
@@ -338,6 +349,7 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     void equip(SimulatedCluster<?> cluster) {
+        wrongEngine.apply(cluster.peers().size()).ifPresent(cluster::wrongEngine);
         storage.ifPresent(cluster::storage);
         transport.ifPresent(cluster::transport);
         if (hasWitness) {

@@ -31,6 +31,7 @@ class FaultsTest {
                     FaultKind.CHANGED_OPTIONS,
                     FaultKind.OLDER_BUILD,
                     FaultKind.OTHER_VOTERS,
+                    FaultKind.OTHER_SETTINGS,
                     FaultKind.LEAVE))
             .withPace(Duration.ofMillis(150), Duration.ofMillis(400))
             .withSwarm(false);

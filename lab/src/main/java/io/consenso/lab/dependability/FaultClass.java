@@ -65,7 +65,8 @@ enum FaultClass {
                     OLDER_BUILD,
                     TRANSFER,
                     LEAVE,
-                    OTHER_VOTERS -> RESPONSE;
+                    OTHER_VOTERS,
+                    OTHER_SETTINGS -> RESPONSE;
         };
     }
 

@@ -73,6 +73,7 @@ final class RepairTimes {
             FaultKind.CHANGED_OPTIONS,
             FaultKind.OLDER_BUILD,
             FaultKind.OTHER_VOTERS,
+            FaultKind.OTHER_SETTINGS,
             FaultKind.STOP,
             FaultKind.TRANSFER,
             FaultKind.LEAVE);

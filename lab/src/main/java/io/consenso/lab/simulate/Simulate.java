@@ -3,26 +3,18 @@
 package io.consenso.lab.simulate;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
-import io.consenso.engine.EngineFactory;
 import io.consenso.examples.Protocol;
-import io.consenso.paxos.Paxos;
-import io.consenso.paxos.PaxosOptions;
-import io.consenso.paxos.PaxosQuorums;
-import io.consenso.raft.Raft;
-import io.consenso.raft.RaftOptions;
-import io.consenso.raft.RaftQuorums;
-import io.consenso.spi.Log;
-import io.consenso.testkit.engine.EngineLimits;
-import io.consenso.testkit.engine.EngineObserver;
+import io.consenso.paxos.TestedPaxos;
+import io.consenso.raft.TestedRaft;
+import io.consenso.testkit.TrialContract;
+import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.trial.Campaign;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialFailure;
 import io.consenso.testkit.trial.TrialReport;
-import io.consenso.testkit.trial.Workload;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -35,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -279,17 +270,14 @@ public final class Simulate implements Callable<Integer> {
     private Trial<?> trial(TestSubject subject, Set<FaultKind> faults) {
         Protocol protocol = subject.protocol();
         Registers registers = subject.registers();
-        Trial<ReplicatedState> trial = Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), registers::empty)
-                .electionTimeout(Protocol.ELECTION_TIMEOUT)
-                .engines(limits -> engine(protocol, limits))
-                .observe(durable -> watching(protocol, durable))
-                .workload(Workload.registers(6))
+        Trial<ReplicatedState> trial = TrialContract.trial(engine(protocol), registers::empty)
                 .faults(options -> faults.isEmpty() ? options : options.withKinds(faults))
                 .faultyFor(Duration.ofSeconds(faultySeconds))
                 .replayedBy("lab/simulate --engine=" + protocol.word()
                         + (registers == Registers.ACTIVE ? "" : " --style=" + registers.word())
                         + " --faulty-seconds=" + faultySeconds
                         + (replicas == null ? "" : " --replicas=" + replicas)
+                        + (kinds.isEmpty() ? "" : " --faults=" + String.join(",", kinds))
                         + (witness ? " --witness" : ""));
         if (witness) {
             trial.withWitness();
@@ -307,29 +295,10 @@ public final class Simulate implements Callable<Integer> {
         return named(() -> kinds.stream().map(FaultKind::parse).collect(Collectors.toSet()));
     }
 
-    private static EngineFactory<?> engine(Protocol protocol, EngineLimits limits) {
+    private static TestedEngine<?> engine(Protocol protocol) {
         return switch (protocol) {
-            case RAFT ->
-                Raft.engine(RaftOptions.builder()
-                        .electionTimeout(limits.electionTimeout())
-                        .inFlightMax(256, limits.bytesMax())
-                        .entriesBytesMax(Math.min(limits.bytesMax(), 1 << 20))
-                        .uncommittedBytesMax(limits.bytesMax())
-                        .build());
-            case PAXOS ->
-                Paxos.engine(PaxosOptions.builder()
-                        .electionTimeout(limits.electionTimeout())
-                        .entriesBytesMax(Math.min(limits.bytesMax(), 1 << 20))
-                        .uncommittedBytesMax(limits.bytesMax())
-                        .build());
-        };
-    }
-
-    /** Returns the invariants that the engine must keep. */
-    private static EngineObserver<?> watching(Protocol protocol, Function<PeerId, Log> durable) {
-        return switch (protocol) {
-            case RAFT -> RaftQuorums.watching(durable);
-            case PAXOS -> PaxosQuorums.watching(durable);
+            case RAFT -> new TestedRaft();
+            case PAXOS -> new TestedPaxos();
         };
     }
 

@@ -45,7 +45,8 @@ class FaultShrinkTest extends EngineTest {
     private static final Set<FaultKind> KINDS = FaultOptions.everything(1).kinds().stream()
             .filter(kind -> kind.part() != FaultKind.Part.DISK)
             // All replicas of these clusters have the same configuration.
-            .filter(kind -> kind != FaultKind.OTHER_VOTERS && kind != FaultKind.LEAVE)
+            .filter(kind ->
+                    kind != FaultKind.OTHER_VOTERS && kind != FaultKind.OTHER_SETTINGS && kind != FaultKind.LEAVE)
             .collect(Collectors.toSet());
 
     /** Creates schedules with a few dozen faults that need no operator. */
