@@ -106,7 +106,9 @@ abstract class MutantTest {
     @Test
     void theCodeAsItIsPassesTheDirectedScenarios() {
         MutantSearch search = search();
-        assertThat(mutants.stream().flatMap(mutant -> mutant.scenario().stream()))
+        assertThat(mutants.stream()
+                        .flatMap(mutant -> mutant.scenario().stream())
+                        .distinct())
                 .allSatisfy(scenario ->
                         assertThat(search.unchanged(scenario)).as(scenario).isEmpty());
     }

@@ -725,6 +725,13 @@ final class PaxosMutants {
                         "if (node().now() > 0) {",
                         "PartitionScenarioTest#aCandidateThatFetchesASnapshotDoesNotKeepOthersFromLeading"),
                 mutant(
+                        "other-quorums-accepted",
+                        "All members use the same sizes of quorums.",
+                        "Paxos",
+                        "Quorums.of(membership, options).sizes()",
+                        "\"\"",
+                        "QuorumFormationTest#aReplicaDoesNotStartWithOtherQuorumsThanItsGroupHas"),
+                mutant(
                         "stuck-leader-stays",
                         "A leader that cannot learn a chosen value prepares a new ballot.",
                         "Proposer",

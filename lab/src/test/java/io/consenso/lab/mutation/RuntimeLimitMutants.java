@@ -28,9 +28,9 @@ final class RuntimeLimitMutants {
                 mutant(
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
-                        "StoredState",
-                        "if (group.isPresent() && !GroupSetup.asFormed(group.get()).equals(config)) {",
-                        "if (group.isPresent() && group.get().getVotersList().isEmpty()) {",
+                        "Replica",
+                        "state.group().ifPresent(setup::requireFits);",
+                        "",
                         "ReplicaFormationTest#aReplicaDoesNotStartWithOtherVotersThanItsGroupHas"),
                 mutant(
                         "log-not-kept-for-a-slow-restore",
@@ -39,6 +39,34 @@ final class RuntimeLimitMutants {
                         "holdLane.execute(() -> hold(fetch, length));",
                         "",
                         "ReplicaSnapshotTest#aReplicaThatRestoresForLongNeedsNoSecondSnapshot"),
+                mutant(
+                        "pieces-requested-again-too-early",
+                        "A piece of a snapshot is not requested again while it is in transit.",
+                        "FetchWindow",
+                        "private static final long TIMEOUT_NANOS_MAX = Duration.ofSeconds(30).toNanos();",
+                        "private static final long TIMEOUT_NANOS_MAX = TIMEOUT_NANOS_MIN;",
+                        "ReplicaSnapshotTest#aSnapshotIsSentOnceOverASlowLink"),
+                mutant(
+                        "restored-without-a-buffer",
+                        "A state machine reads its snapshot through a buffer.",
+                        "ApplyLane",
+                        "new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)",
+                        "store.open(snapshot)",
+                        "ReplicaSnapshotTest#aStateIsRestoredThroughABuffer"),
+                mutant(
+                        "replies-without-a-bound",
+                        "The replies that sessions store are limited in bytes.",
+                        "Sessions",
+                        "while (replyBytes > REPLY_BYTES_MAX && !replies.isEmpty()) {",
+                        "while (replyBytes < 0) {",
+                        "ReplicaSnapshotTest#longRepliesDoNotFillSnapshots"),
+                mutant(
+                        "failed-task-ignored",
+                        "A replica halts if one of its tasks fails or cannot be started.",
+                        "ReplicaHost",
+                        "halt.accept(thrown);",
+                        "",
+                        "ReplicaRegressionTest#aReplicaWhoseTaskThrowsAnErrorHalts"),
                 mutant(
                         "late-read-grant-ignored",
                         "A query is answered even if the round trip is slow.",
@@ -50,7 +78,7 @@ final class RuntimeLimitMutants {
                         "granted-query-without-a-deadline",
                         "A query fails at its deadline in every phase.",
                         "Reads",
-                        "late = unanswered.stream().filter(read -> read.isLate(nowNanos)).toList();",
+                        "late = late(unanswered, nowNanos);",
                         "late = List.of();",
                         "ReplicaReadTest#aQueryFailsAtItsDeadlineThoughItWasGrantedAndItsEntryNeverComes"),
                 mutant(

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A journal whose calls a test can observe, delay (by blocking in the simulation) or fail. */
 final class HookedMachine implements StateMachine {
@@ -24,6 +25,7 @@ final class HookedMachine implements StateMachine {
     /** Actions before each call. They belong to one member and stay the same when it restarts. */
     static final class Hooks {
         Consumer<Command> apply = command -> {};
+        UnaryOperator<Bytes> reply = UnaryOperator.identity();
         Consumer<Bytes> query = query -> {};
         Runnable snapshot = () -> {};
         Writing writing = () -> {};
@@ -57,7 +59,7 @@ final class HookedMachine implements StateMachine {
     public Bytes apply(Command command) {
         hooks.applies++;
         hooks.apply.accept(command);
-        return journal.apply(command);
+        return hooks.reply.apply(journal.apply(command));
     }
 
     @Override

@@ -10,12 +10,14 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.machine.JournalMachine;
+import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -165,6 +167,33 @@ class ReplicaRegressionTest extends EngineTest {
                             LONG))
                     .isTrue();
             return Duration.ofNanos(simulation.now() - killedAt);
+        }
+    }
+
+    @Test
+    void aReplicaWhoseTaskThrowsAnErrorHalts() {
+        try (Simulation simulation = new Simulation(1)) {
+            AtomicBoolean isOutOfMemory = new AtomicBoolean();
+            SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(simulation, engine(), 1, JournalMachine::new)
+                    .host((node, host) -> new ForwardingHost(host) {
+                        @Override
+                        public long nanoTime() {
+                            if (isOutOfMemory.getAndSet(false)) {
+                                throw new OutOfMemoryError("expected by the test");
+                            }
+                            return super.nanoTime();
+                        }
+                    })
+                    .start();
+            PeerId only = cluster.awaitLeader(LONG);
+            simulation.run(Duration.ofSeconds(1));
+
+            // The task of the apply lane reads the clock next.
+            var unused = cluster.checkpoint(only);
+            isOutOfMemory.set(true);
+
+            simulation.run(Duration.ofSeconds(1));
+            assertThat(cluster.halted().get(only)).isInstanceOf(OutOfMemoryError.class);
         }
     }
 }

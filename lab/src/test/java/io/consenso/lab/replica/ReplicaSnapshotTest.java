@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingStorage;
+import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import java.io.FilterInputStream;
@@ -20,11 +22,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -454,6 +459,52 @@ class ReplicaSnapshotTest extends ReplicaTest {
         assertThat(cluster.status(leader).snapshotIndex())
                 .as("snapshots go on")
                 .isGreaterThan(cluster.status(leader).appliedIndex() - 120);
+    }
+
+    @Test
+    void aSnapshotIsSentOnceOverASlowLink() {
+        options.trailingEntries(0).snapshotChunkBytes(4 << 10);
+        PeerId leader = start(3);
+        PeerId behind = others(leader).get(0);
+        cluster.crash(behind);
+        proposeMany(leader, 200, "x".repeat(1_000));
+        run(100);
+        for (PeerId peer : others(behind)) {
+            cluster.await(cluster.checkpoint(peer), SOON);
+            simulation
+                    .network()
+                    .options(
+                            peer,
+                            behind,
+                            LinkOptions.reliable().withDelay(Duration.ofMillis(700), Duration.ofMillis(1)));
+        }
+        AtomicLong sent = new AtomicLong();
+        simulation.network().filter((from, to, group, frame) -> {
+            sent.addAndGet(frame.get(0) == SNAPSHOT_CHUNK ? frame.length() : 0);
+            return FrameFilter.Verdict.DELIVER;
+        });
+
+        restart(behind);
+
+        assertAllAgree();
+        long length = snapshots(leader).latest().orElseThrow().length();
+        assertThat(sent.get()).isBetween(length, length * 5 / 4);
+    }
+
+    @Test
+    void longRepliesDoNotFillSnapshots() {
+        PeerId leader = start(3);
+        Bytes reply = Bytes.wrap(new byte[1 << 20]);
+        cluster.peers().forEach(peer -> hooks(peer).reply = count -> reply);
+
+        cluster.batch(
+                        leader,
+                        Collections.<Function<Replica, CompletableFuture<Bytes>>>nCopies(
+                                32, replica -> replica.propose(Bytes.EMPTY)))
+                .forEach(answer -> assertThat(cluster.await(answer, SOON)).isEqualTo(reply));
+        cluster.await(cluster.checkpoint(leader), SOON);
+
+        assertThat(snapshots(leader).latest().orElseThrow().length()).isLessThan(17 << 20);
     }
 
     /** A replica that never finishes its restore, or that is down, must use only a bounded part of the disk. */
