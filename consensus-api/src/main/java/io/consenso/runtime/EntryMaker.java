@@ -44,9 +44,6 @@ interface EntryMaker {
     /** Called when entries were appended to the log or committed. */
     default void follow(List<Entry> appended, long commitIndex) {}
 
-    /** Called when the engine has refused the last proposal. */
-    default void refused() {}
-
     /** Discards everything from the previous leadership. */
     default void reset() {}
 }

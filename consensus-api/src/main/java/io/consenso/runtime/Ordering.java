@@ -32,6 +32,14 @@ final class Ordering {
     private final ArrayDeque<CommandBlock> forwarded = new ArrayDeque<>();
     private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
 
+    /**
+     * The proposals since the last poll, and after the poll those that the engine has refused. They are proposed again. If
+     * they were dropped, their owners would also repeat the commands before them, which are in the log already.
+     */
+    private final List<Engine.Proposal> unaccepted = new ArrayList<>();
+
+    private boolean isProposed;
+
     /** The last state that the owner of each session has reported. */
     private final Map<Long, Received> received = new HashMap<>();
 
@@ -106,20 +114,21 @@ final class Ordering {
 
     /** Proposes as many entries as may be in progress. */
     void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
-        List<Engine.Proposal> batches = new ArrayList<>();
+        unaccepted.replaceAll(refused -> proposal(refused.payload()));
         Optional<Bytes> payload = entries.completed();
         if (payload.isPresent()) {
-            batches.add(proposal(payload.get()));
+            unaccepted.add(proposal(payload.get()));
         }
-        while (inFlight.size() + batches.size() < ENTRIES_IN_FLIGHT_MAX) {
+        while (inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
             payload = entries.next(this::collect, commitIndex);
             if (payload.isEmpty()) {
                 break;
             }
-            batches.add(proposal(payload.get()));
+            unaccepted.add(proposal(payload.get()));
         }
-        if (!batches.isEmpty()) {
-            engine.propose(batches);
+        if (!unaccepted.isEmpty()) {
+            isProposed = true;
+            engine.propose(List.copyOf(unaccepted));
         }
     }
 
@@ -154,9 +163,12 @@ final class Ordering {
         while (!inFlight.isEmpty() && inFlight.peek() <= progress.commitIndex()) {
             inFlight.remove();
         }
-        if (!progress.refused().isEmpty()) {
-            entries.refused();
-            proposals.resend();
+        if (isProposed) {
+            isProposed = false;
+            unaccepted.removeIf(proposal -> !progress.refused().contains(proposal.id()));
+        }
+        if (!unaccepted.isEmpty()) {
+            // The engine has room again after one of its next inputs.
             return false;
         }
         boolean hasRoom = entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
@@ -166,6 +178,7 @@ final class Ordering {
     /** Discards the state of the previous leadership. The owners of the discarded commands send them again. */
     void leaderChanged() {
         inFlight.clear();
+        unaccepted.clear();
         received.clear();
         entries.reset();
     }

@@ -102,13 +102,6 @@ final class PrimaryTurn implements EntryMaker {
         return Optional.of(payload);
     }
 
-    @Override
-    public void refused() {
-        if (stage == Stage.PROPOSED) {
-            stage = Stage.FREE;
-        }
-    }
-
     /** Finds the proposed entry among the appended ones and waits until it is committed. */
     @Override
     public void follow(List<Entry> appended, long commitIndex) {

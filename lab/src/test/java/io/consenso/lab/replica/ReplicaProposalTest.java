@@ -9,10 +9,15 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.examples.Protocol;
+import io.consenso.paxos.TestedPaxos;
+import io.consenso.raft.TestedRaft;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.testkit.engine.EngineLimits;
+import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import java.time.Duration;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -643,6 +649,28 @@ class ReplicaProposalTest extends ReplicaTest {
             run(1);
         }
         answers.forEach(answer -> cluster.await(answer, SOON));
+        assertThat(logBytes(leader) - before).isBetween(10_000L, 11_000L);
+    }
+
+    /** Only one entry fits into the window of the engine, and the leader applies nothing for a second. */
+    @Test
+    void commandsAreLoggedOnceThoughTheEngineRefusesEntries() {
+        options.batchBytesMax(1_500);
+        TestedEngine<?> engine = protocol == Protocol.RAFT ? new TestedRaft() : new TestedPaxos();
+        prepare(3, 1, engine.factory(new EngineLimits(Protocol.ELECTION_TIMEOUT, 1_500)));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        propose(leader, "opens the session");
+        long before = logBytes(leader);
+        hooks(leader).apply = command -> {
+            hooks(leader).apply = next -> {};
+            node(leader).takes(Duration.ofSeconds(1));
+        };
+
+        Stream.generate(() -> send(leader, "x".repeat(1_000)))
+                .limit(10)
+                .toList()
+                .forEach(answer -> cluster.await(answer, SOON));
+
         assertThat(logBytes(leader) - before).isBetween(10_000L, 11_000L);
     }
 
