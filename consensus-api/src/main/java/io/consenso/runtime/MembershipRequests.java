@@ -127,6 +127,7 @@ final class MembershipRequests {
                 }
                 if (request.refusal.isEmpty()) {
                     request.isSubmitted = true;
+                    versions.mayJoin(added(request, progress), progress.membership());
                     engine.changeMembership(withStorageIds(request.requested));
                 }
             }

@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,9 @@ final class VersionAgreement {
     private Version proposed = Version.FIRST;
 
     private boolean isRefused;
+
+    /** Processes that the engine was asked to add, with the index of the members at that time. */
+    private final Map<PeerId, Long> joining = new HashMap<>();
 
     VersionAgreement(PeerId self, Version own) {
         this.self = self;
@@ -93,6 +97,12 @@ final class VersionAgreement {
     void leaderChanged() {
         forgetReports();
         proposed = Version.FIRST;
+        joining.clear();
+    }
+
+    /** Counts these processes as members until the members have changed. A change can take effect after its deadline. */
+    void mayJoin(Set<PeerId> added, Membership current) {
+        added.forEach(peer -> joining.put(peer, current.index()));
     }
 
     /** Allows the last proposal to be repeated, because the engine has refused proposals, perhaps this one. */
@@ -112,7 +122,12 @@ final class VersionAgreement {
             return Optional.empty();
         }
         Version common = own;
-        for (PeerId peer : membership.members().keySet()) {
+        joining.values()
+                .removeIf(index ->
+                        index < membership.index() && membership.change().isEmpty());
+        Set<PeerId> members = new HashSet<>(membership.members().keySet());
+        members.addAll(joining.keySet());
+        for (PeerId peer : members) {
             common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
         }
         if (reached.includes(common)) {

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -164,6 +165,32 @@ class ReplicaVersionTest extends ReplicaTest {
                 .hasMessageContaining("n4 only supports version 1 of the application");
         restartAs(waiting, 2);
         cluster.await(cluster.changeMembership(now, members -> members.withVoter(waiting, "")), SOON);
+        awaitVersion(2);
+    }
+
+    /** The request to add a member fails at its deadline, but the change is in the log and takes effect later. */
+    @Test
+    void theVersionDoesNotRiseWhileAnOlderBuildMayStillBeAdded() {
+        options.requestTimeout(Duration.ofMillis(500));
+        startOld(4, 1, 1);
+        PeerId waiting = cluster.peers().get(3);
+        PeerId last = cluster.peers().get(0);
+        others(waiting, last).forEach(peer -> restartAs(peer, 2));
+        run(3_000);
+        PeerId leader = cluster.peers().get(1);
+        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), leader), SOON);
+        run(500);
+        others(waiting, last).forEach(peer -> node(peer).disk().stall(Duration.ofSeconds(3)));
+
+        var unused = cluster.changeMembership(leader, members -> members.withVoter(waiting, ""));
+        run(1_000);
+        restartAs(last, 2);
+        run(10_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.status(leader).membership().voters()).contains(waiting);
+        assertThat(version(leader)).isEqualTo(1);
+        restartAs(waiting, 2);
         awaitVersion(2);
     }
 
