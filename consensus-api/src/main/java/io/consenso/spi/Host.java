@@ -28,7 +28,7 @@ public interface Host {
     /** Returns a new random generator, which is not shared. The caller uses it on one thread. */
     RandomGenerator random();
 
-    /** Creates a lane for tasks that may block or take long. The name appears in thread dumps. */
+    /** Creates a lane for tasks that may block or take long. The name appears in log lines. */
     Lane lane(String name);
 
     /**

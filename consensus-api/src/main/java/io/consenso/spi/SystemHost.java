@@ -9,8 +9,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -22,31 +20,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host for production. A lane has its own daemon thread, which ends when the lane is idle. A light lane runs its
- * tasks on the calling thread or in a pool. A separate thread handles all timers, and never runs the tasks of a lane.
+ * The host for production. All lanes share a pool of daemon threads.
+ * A separate thread handles all timers, and never runs the tasks of a lane.
  */
 final class SystemHost implements Host {
     static final Host INSTANCE = new SystemHost(Thread::new);
 
     private static final Logger LOG = LoggerFactory.getLogger(Host.class);
     private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
-    private static final long IDLE_MILLIS = 60_000;
 
     private final SecureRandom seeds = new SecureRandom();
-    private final ThreadFactory threads;
+
     private final ScheduledThreadPoolExecutor timers;
-    private final ExecutorService pool;
+    private final LanePool pool;
 
     /**
      * @param threads creates the threads for lanes; their names are set here
      */
     SystemHost(ThreadFactory threads) {
-        this.threads = threads;
+
         timers = new ScheduledThreadPoolExecutor(1, task -> named("consenso-timers", new Thread(task)));
         timers.setRemoveOnCancelPolicy(true);
         // Create the thread now: it retries when the process cannot create more threads.
         timers.prestartCoreThread();
-        pool = Executors.newCachedThreadPool(task -> named("consenso-lanes", threads.newThread(task)));
+        pool = new LanePool(task -> named("consenso-lanes", threads.newThread(task)), this::handOver);
     }
 
     private static Thread named(String name, Thread thread) {
@@ -72,12 +69,12 @@ final class SystemHost implements Host {
 
     @Override
     public Lane lane(String name) {
-        return new ThreadLane(name);
+        return new SharedLane(name, false);
     }
 
     @Override
     public Lane lightLane(String name) {
-        return new LightLane(name);
+        return new SharedLane(name, true);
     }
 
     @Override
@@ -133,49 +130,62 @@ final class SystemHost implements Host {
     }
 
     /**
-     * Runs tasks on the thread that submits a task to the idle lane. That thread also runs tasks that others submit in
-     * the meantime, up to a limit. Then a thread of the pool continues. Deferred tasks and timers always run in the
-     * pool.
+     * A lane without a thread of its own. If it is idle, a light lane runs a task at once on the thread that submits it,
+     * and another lane borrows that thread if it is a {@link LendingThread}. The thread also runs tasks that others submit
+     * in the meantime, up to a limit. All other tasks run in the pool.
      */
-    private final class LightLane implements Lane {
-        private static final int BORROWED_TASKS_MAX = 16;
+    private final class SharedLane implements Lane {
+        private static final int LIGHT_TASKS_MAX = 16;
+        private static final int LATER_TASKS_MAX = 4;
 
         private final String name;
-        private final Object lock = new Object();
-        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+        private final boolean isLight;
+        private final Runnable toPool = () -> pool.execute(() -> run(Integer.MAX_VALUE));
+
+        // Guarded by this.
+        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(2);
         private @Nullable Thread runner;
-        private boolean busy;
         private boolean closed;
 
-        LightLane(String name) {
+        /** Whether a thread runs the tasks or will do so soon. */
+        private boolean busy;
+
+        /** Whether a borrowed thread will run the tasks but has not begun. */
+        private boolean isBorrowed;
+
+        SharedLane(String name, boolean isLight) {
             this.name = name;
+            this.isLight = isLight;
         }
 
         @Override
         public void execute(Runnable task) {
-            if (add(task)) {
-                run(BORROWED_TASKS_MAX);
+            if (!add(task)) {
+                return;
+            }
+            if (isLight) {
+                run(LIGHT_TASKS_MAX);
+            } else if (!borrow()) {
+                continueInPool();
             }
         }
 
         @Override
         public void defer(Runnable task) {
             if (add(task)) {
-                handOver(this::continueInPool);
+                continueInPool();
             }
         }
 
-        /** Adds a task. Returns whether the lane was idle, so that the caller must run it. */
-        private boolean add(Runnable task) {
-            synchronized (lock) {
-                if (closed) {
-                    return false;
-                }
-                waiting.add(task);
-                boolean wasIdle = !busy;
-                busy = true;
-                return wasIdle;
+        /** Adds a task. Returns whether the lane was idle, so that the caller must find a thread for it. */
+        private synchronized boolean add(Runnable task) {
+            if (closed) {
+                return false;
             }
+            waiting.add(task);
+            boolean wasIdle = !busy;
+            busy = true;
+            return wasIdle;
         }
 
         @Override
@@ -184,197 +194,66 @@ final class SystemHost implements Host {
         }
 
         @Override
-        public void close() {
-            synchronized (lock) {
-                closed = true;
-                await(lock, () -> !busy || runner == Thread.currentThread());
+        public synchronized void close() {
+            closed = true;
+            if (isBorrowed) {
+                // The borrowed thread may be the one that waits here.
+                isBorrowed = false;
+                continueInPool();
             }
+            await(this, () -> !busy || runner == Thread.currentThread());
         }
 
-        private void continueInPool() {
-            pool.execute(() -> run(Integer.MAX_VALUE));
-        }
-
-        private void run(int tasksMax) {
-            for (int i = 0; i < tasksMax; i++) {
-                Runnable task;
-                synchronized (lock) {
-                    task = waiting.poll();
-                    if (task == null) {
-                        busy = false;
-                        runner = null;
-                        lock.notifyAll();
-                        return;
-                    }
-                    runner = Thread.currentThread();
-                }
-                runOne(name, task);
+        private synchronized boolean borrow() {
+            try {
+                isBorrowed = !closed
+                        && Thread.currentThread() instanceof LendingThread lender
+                        && lender.lend(this::runBorrowed);
+            } catch (OutOfMemoryError e) {
+                // The pool runs the task.
             }
-            synchronized (lock) {
-                runner = null;
-            }
-            handOver(this::continueInPool);
-        }
-    }
-
-    /**
-     * Runs tasks on its own thread. The thread takes all waiting tasks at once, so a burst needs only one wake-up. It
-     * ends after a minute without a task, and the next task starts a new one.
-     *
-     * <p>If a {@link LendingThread} submits a task to the idle lane, the task runs on that thread. It also runs tasks
-     * that others submit in the meantime, up to a limit. Then the lane's own thread continues.
-     */
-    private final class ThreadLane implements Lane {
-        private static final int BORROWED_TURNS_MAX = 4;
-
-        private final String name;
-        private final Object lock = new Object();
-        private ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-        private ArrayDeque<Runnable> running = new ArrayDeque<>();
-        private @Nullable Thread runner;
-
-        /** Whether a thread runs the tasks or will do so soon. */
-        private boolean busy;
-
-        /** Whether a borrowed thread will run the tasks but has not begun. */
-        private boolean isBorrowed;
-
-        private boolean hasThread;
-        private boolean isThreadCalled;
-        private boolean closed;
-
-        ThreadLane(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            submit(task, true);
-        }
-
-        @Override
-        public void defer(Runnable task) {
-            submit(task, false);
-        }
-
-        private void submit(Runnable task, boolean mayBorrow) {
-            synchronized (lock) {
-                if (closed) {
-                    return;
-                }
-                waiting.add(task);
-                if (!busy) {
-                    busy = true;
-                    try {
-                        isBorrowed = mayBorrow
-                                && Thread.currentThread() instanceof LendingThread lender
-                                && lender.lend(this::runBorrowed);
-                    } finally {
-                        if (!isBorrowed) {
-                            callThread();
-                        }
-                    }
-                }
-            }
-        }
-
-        /** Lets the lane's own thread run the tasks. The caller holds the lock. */
-        private void callThread() {
-            isThreadCalled = true;
-            if (hasThread) {
-                lock.notifyAll();
-            } else {
-                hasThread = true;
-                handOver(() -> named(name, threads.newThread(this::run)).start());
-            }
-        }
-
-        @Override
-        public void after(long delayNanos, Runnable task) {
-            runAfter(delayNanos, () -> execute(task));
-        }
-
-        @Override
-        public void close() {
-            synchronized (lock) {
-                closed = true;
-                if (isBorrowed) {
-                    // The borrowed thread may be the one that waits here.
-                    isBorrowed = false;
-                    callThread();
-                }
-                lock.notifyAll();
-                await(lock, () -> runner == Thread.currentThread() || !(busy || hasThread));
-            }
+            return isBorrowed;
         }
 
         private void runBorrowed() {
-            synchronized (lock) {
+            int tasksMax;
+            synchronized (this) {
                 if (!isBorrowed) {
                     return;
                 }
                 isBorrowed = false;
+                tasksMax = waiting.size() + LATER_TASKS_MAX;
             }
-            for (int i = 0; i < BORROWED_TURNS_MAX; i++) {
-                if (!runWaiting()) {
+            run(tasksMax);
+        }
+
+        private void continueInPool() {
+            handOver(toPool);
+        }
+
+        private void run(int tasksMax) {
+            for (int i = 0; i < tasksMax; i++) {
+                Runnable task = next();
+                if (task == null) {
                     return;
                 }
+                runOne(name, task);
             }
-            synchronized (lock) {
+            synchronized (this) {
                 runner = null;
-                callThread();
             }
+            continueInPool();
         }
 
-        private void run() {
-            while (awaitCall()) {
-                while (runWaiting()) {
-                    // More tasks may have arrived.
-                }
+        /** Returns the next task. If there is none, the lane is idle from now on. */
+        private synchronized @Nullable Runnable next() {
+            Runnable task = waiting.poll();
+            busy = task != null;
+            runner = busy ? Thread.currentThread() : null;
+            if (closed) {
+                notifyAll();
             }
-        }
-
-        /** Runs the tasks that are waiting now. Returns false if there are none; then the lane is idle. */
-        private boolean runWaiting() {
-            synchronized (lock) {
-                if (waiting.isEmpty()) {
-                    busy = false;
-                    runner = null;
-                    if (closed) {
-                        lock.notifyAll();
-                    }
-                    return false;
-                }
-                runner = Thread.currentThread();
-                ArrayDeque<Runnable> taken = waiting;
-                waiting = running;
-                running = taken;
-            }
-            while (!running.isEmpty()) {
-                runOne(name, running.poll());
-            }
-            return true;
-        }
-
-        /** Waits until the lane's own thread must run tasks. Returns false if it must end. */
-        private boolean awaitCall() {
-            synchronized (lock) {
-                long since = System.nanoTime();
-                while (!isThreadCalled) {
-                    if (closed || System.nanoTime() - since >= TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS)) {
-                        hasThread = false;
-                        lock.notifyAll();
-                        return false;
-                    }
-                    try {
-                        lock.wait(IDLE_MILLIS);
-                    } catch (InterruptedException e) {
-                        LOG.warn("lane {} ignored an interrupt", name);
-                    }
-                }
-                isThreadCalled = false;
-                return true;
-            }
+            return task;
         }
     }
 }

@@ -224,6 +224,54 @@ final class SystemHostTest {
         assertThat(ranLate).hasValue(0);
     }
 
+    @Test
+    void lanesShareThreads() {
+        AtomicInteger threads = new AtomicInteger();
+        Host host = new SystemHost(task -> {
+            threads.incrementAndGet();
+            return new Thread(task);
+        });
+        CountDownLatch done = new CountDownLatch(10_000);
+
+        for (int i = 0; i < 10_000; i++) {
+            host.lane("test").execute(done::countDown);
+        }
+
+        assertThat(awaitQuietly(done)).isTrue();
+        assertThat(threads).hasValueLessThan(500);
+    }
+
+    @Test
+    void everyLaneRunsThoughAllOthersBlock() {
+        CountDownLatch running = new CountDownLatch(200);
+
+        for (int i = 0; i < 200; i++) {
+            Kind.LANE.create().execute(() -> {
+                running.countDown();
+                awaitQuietly(running);
+            });
+        }
+
+        assertThat(awaitQuietly(running)).isTrue();
+    }
+
+    @Test
+    void anInterruptDoesNotReachAnotherLane() {
+        AtomicInteger interrupted = new AtomicInteger();
+        CountDownLatch done = new CountDownLatch(1_000);
+
+        for (int i = 0; i < 1_000; i++) {
+            Kind.LANE.create().execute(() -> {
+                interrupted.addAndGet(Thread.currentThread().isInterrupted() ? 1 : 0);
+                Thread.currentThread().interrupt();
+                done.countDown();
+            });
+        }
+
+        assertThat(awaitQuietly(done)).isTrue();
+        assertThat(interrupted).hasValue(0);
+    }
+
     /** Runs its own work, then the tasks of lanes. */
     private static final class Lender extends Thread implements LendingThread {
         private final ArrayDeque<Runnable> lent = new ArrayDeque<>();

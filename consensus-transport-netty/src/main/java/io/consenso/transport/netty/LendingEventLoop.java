@@ -25,6 +25,9 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private static final long BLOCKED_NANOS = Duration.ofMillis(BLOCKED_MILLIS).toNanos();
     private static final int PAUSE_FACTOR = 10;
 
+    /** Each task costs a pass over the sockets, and a thread if one before it blocks. */
+    private static final int WAITING_TASKS_MAX = 4;
+
     private final Executor threads;
     private final Object lock = new Object();
 
@@ -91,8 +94,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
             if (second == null || substitute != null || isEnded || System.nanoTime() - lendAgainAtNanos < 0) {
                 return false;
             }
-            lent.add(task);
-            return true;
+            return lent.size() < WAITING_TASKS_MAX && lent.add(task);
         }
     }
 
