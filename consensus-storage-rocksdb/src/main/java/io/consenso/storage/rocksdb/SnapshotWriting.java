@@ -21,6 +21,9 @@ import java.util.zip.CRC32C;
 final class SnapshotWriting implements Writing {
     private static final long CHECK_BYTES = 1 << 20;
 
+    /** One sync of a large file would keep the disk busy for seconds, and writes to the log would wait for it. */
+    private static final long SYNC_BYTES = 32 << 20;
+
     private final SnapshotDirectory directory;
     private final Path path;
     private final RandomAccessFile file;
@@ -194,6 +197,9 @@ final class SnapshotWriting implements Writing {
                     checkReserve(length);
                 }
                 buffered.write(source, offset, length);
+                if ((position + length) / SYNC_BYTES > position / SYNC_BYTES) {
+                    file.getFD().sync();
+                }
             });
             crc.update(source, offset, length);
             position += length;
