@@ -54,7 +54,8 @@ public final class UnsyncedBytes<M> implements EngineObserver<M> {
         }
         long bytes = 0;
         for (Entry entry : ready.persist().entries()) {
-            bytes += entry.size();
+            // Multi-Paxos writes a bounded number of no-ops at once when the members change.
+            bytes += entry.kind() == Entry.Kind.NOOP ? 0 : entry.size();
         }
         Unsynced unsynced = of(self);
         unsynced.writes.addLast(new Write(ready.batch(), bytes));

@@ -6,7 +6,9 @@ import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.Status;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Log;
 import io.consenso.testkit.engine.DurableLogs;
@@ -38,6 +40,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of a run and the observers of their engines, state machines and listeners. */
@@ -230,10 +233,15 @@ final class Group<S extends ReplicatedState> {
                 && faults().mayHaveHalted().contains(peer);
     }
 
+    /** The replica itself may not know yet that it was removed. */
     private boolean isWithoutVote(PeerId peer) {
-        return cluster.replica(peer)
-                .filter(replica -> !replica.status().membership().isVoter(peer))
-                .isPresent();
+        return statuses().anyMatch(status -> !status.membership().isVoter(peer));
+    }
+
+    private Stream<Status> statuses() {
+        return cluster.peers().stream()
+                .flatMap(peer -> cluster.replica(peer).stream())
+                .map(Replica::status);
     }
 
     private void restart(PeerId peer) {
@@ -253,10 +261,7 @@ final class Group<S extends ReplicatedState> {
         @Override
         public void onRole(Role role, long epoch) {
             if (role == Role.LEADER) {
-                costs.elected(cluster.peers().stream()
-                        .flatMap(each -> cluster.replica(each).stream())
-                        .mapToLong(replica -> replica.status().pending())
-                        .sum());
+                costs.elected(statuses().mapToLong(Status::pending).sum());
             }
         }
 
