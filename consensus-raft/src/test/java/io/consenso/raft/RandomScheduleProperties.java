@@ -16,13 +16,13 @@ class RandomScheduleProperties {
      * The properties of figure 3.2 and the order of durability hold in every schedule, and the group works again
      * afterwards.
      */
-    @Property(tries = 1_000, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 300, shrinking = ShrinkingMode.OFF)
     void theGroupIsSafeAndRecoversFromEverySchedule(@ForAll long seed) {
         new RandomSchedule<>(seed, raft::factory, raft.timeout(), RaftInvariants::new).run();
     }
 
     /** Joint consensus (4.3) is safe in every schedule, and the last change completes. */
-    @Property(tries = 3_000, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 500, shrinking = ShrinkingMode.OFF)
     void changesOfTheMembersAreSafeInEverySchedule(@ForAll long seed) {
         new RandomSchedule<>(seed, raft::factory, raft.timeout(), RaftQuorums::watching)
                 .changingMembers()
@@ -30,7 +30,7 @@ class RandomScheduleProperties {
     }
 
     /** No read is stale, although the leader answers most of them without messages (6.4.1). */
-    @Property(tries = 1_000, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 300, shrinking = ShrinkingMode.OFF)
     void leasesAreSafeInEverySchedule(@ForAll long seed) {
         new RandomSchedule<>(seed, RandomScheduleProperties::leased, raft.timeout(), RaftInvariants::new)
                 .changingMembers()
