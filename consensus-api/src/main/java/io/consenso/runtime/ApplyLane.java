@@ -216,10 +216,10 @@ final class ApplyLane {
     }
 
     /** Reports that the snapshot is durable, or that it has failed and must be taken again later. Any thread. */
-    void captureFinished(boolean isDurable) {
+    void captureFinished(Optional<SnapshotStore.Stored> durable) {
         lane.execute(() -> {
-            if (isDurable) {
-                trigger.finished(host.nanoTime());
+            if (durable.isPresent()) {
+                trigger.finished(durable.get().length(), host.nanoTime());
             } else {
                 trigger.failed(host.nanoTime());
             }
@@ -281,7 +281,7 @@ final class ApplyLane {
             }
             applier.restore(header, snapshot.meta().index());
             machine.restore(in);
-            trigger.restored(snapshot.meta().index(), header.getLogBytes(), host.nanoTime());
+            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
         }
         members = Optional.of(snapshot.meta().membership());
         applied = snapshot.meta().position();
@@ -349,6 +349,7 @@ final class ApplyLane {
                 }
                 apply(entry);
             }
+            tail.applied(applied.index());
             serveGranted();
             executeIfDue();
             captureIfDue();

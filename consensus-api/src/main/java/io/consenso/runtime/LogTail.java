@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The log as seen by the engine and the apply lane. It includes entries that are not durable yet. Recent entries are in
@@ -21,14 +22,19 @@ import java.util.TreeMap;
  * memory.
  */
 final class LogTail implements LogView {
+    private static final int RING_MIN = 16;
+
     private final Log log;
     private final long cacheBytes;
     private final long unsyncedBytesMax;
 
+    /** The size of the entries that all groups of the node have in memory. */
+    private volatile AtomicLong nodeBytes;
+
     /** Entries from this index on are in memory, or missing if the log has gaps. Earlier ones are in the stored log. */
     private long memoryFrom;
 
-    private Entry[] ring = new Entry[256];
+    private Entry[] ring = new Entry[RING_MIN];
     private long last;
     private LogPosition floor;
     private long memoryBytes;
@@ -45,7 +51,8 @@ final class LogTail implements LogView {
 
     private record Rewritten(long batch, Entry entry) {}
 
-    LogTail(Log log, long cacheBytes, long unsyncedBytesMax) {
+    LogTail(Log log, long cacheBytes, long unsyncedBytesMax, AtomicLong nodeBytes) {
+        this.nodeBytes = nodeBytes;
         this.log = log;
         this.cacheBytes = cacheBytes;
         this.unsyncedBytesMax = unsyncedBytesMax;
@@ -79,13 +86,47 @@ final class LogTail implements LogView {
             unsyncedBytes -= inFlight.remove().bytes();
         }
         rewritten.values().removeIf(write -> write.batch() <= batch);
-        long keepFrom = last + 1;
-        for (InFlight write : inFlight) {
-            keepFrom = Math.min(keepFrom, write.lowestIndex());
-        }
+        long keepFrom = firstUnsynced();
         while (memoryBytes > cacheBytes && memoryFrom < keepFrom) {
             dropFirst();
         }
+    }
+
+    /** Removes applied entries from memory while all groups of the node together keep more than the limit. */
+    void applied(long index) {
+        if (nodeBytes.get() > cacheBytes) {
+            dropUpTo(index, cacheBytes);
+        }
+    }
+
+    /** Removes all durable entries from memory, because the group is idle. */
+    synchronized void release() {
+        dropUpTo(last, 0);
+        if (memoryFrom > last && ring.length > RING_MIN) {
+            ring = new Entry[RING_MIN];
+        }
+    }
+
+    /** Stops counting the entries of this group for the node. */
+    synchronized void close() {
+        nodeBytes.addAndGet(-memoryBytes);
+        // The state machine may have closed its own replica. Then it still reports the applied entries.
+        nodeBytes = new AtomicLong(memoryBytes);
+    }
+
+    private synchronized void dropUpTo(long index, long nodeBytesMax) {
+        long keepFrom = Math.min(index + 1, firstUnsynced());
+        while (nodeBytes.get() > nodeBytesMax && memoryFrom < keepFrom) {
+            dropFirst();
+        }
+    }
+
+    private long firstUnsynced() {
+        long first = last + 1;
+        for (InFlight write : inFlight) {
+            first = Math.min(first, write.lowestIndex());
+        }
+        return first;
     }
 
     /** Returns the size of the entries that are not durable yet, in bytes. */
@@ -227,7 +268,7 @@ final class LogTail implements LogView {
             grow();
         }
         Entry replaced = ring[slot(entry.index())];
-        memoryBytes += entry.size() - (replaced == null ? 0 : replaced.size());
+        count(entry.size() - (replaced == null ? 0 : replaced.size()));
         ring[slot(entry.index())] = entry;
         last = Math.max(last, entry.index());
     }
@@ -259,9 +300,14 @@ final class LogTail implements LogView {
     private void forget(long index) {
         Entry entry = ring[slot(index)];
         if (entry != null) {
-            memoryBytes -= entry.size();
+            count(-entry.size());
             ring[slot(index)] = null;
         }
+    }
+
+    private void count(long bytes) {
+        memoryBytes += bytes;
+        nodeBytes.addAndGet(bytes);
     }
 
     private int slot(long index) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,7 @@ public final class Node implements AutoCloseable {
     private final Storage storage;
     private final Host host;
     private final LogLane log;
+    private final AtomicLong cachedBytes = new AtomicLong();
 
     /** The groups in use, with their replica once it has started. Guarded by this, like the fields below. */
     private final Map<String, Optional<Replica>> groups = new LinkedHashMap<>();
@@ -176,5 +178,10 @@ public final class Node implements AutoCloseable {
 
     LogLane log() {
         return log;
+    }
+
+    /** Returns the size of the log entries that all groups keep in memory. */
+    AtomicLong cachedBytes() {
+        return cachedBytes;
     }
 }

@@ -117,11 +117,16 @@ public final class Replica implements AutoCloseable {
         state.requireCommands(isWitness);
         VersionAgreement.requireSupported(state.version(), parts.version());
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), made));
-        LogTail tail = new LogTail(stored, options.cacheBytes(), options.unsyncedBytesMax());
+        LogTail tail = new LogTail(
+                stored,
+                options.cacheBytes(),
+                options.unsyncedBytesMax(),
+                parts.node().cachedBytes());
         requests = new LocalRequests(parts, this::wake);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, parts.self(), setup.founders(), parts.host().nanoTime());
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
+
         SnapshotStore store = parts.storage().snapshots(parts.group());
         Optional<SnapshotStore.Stored> newest = store.latest();
         if (newest.isPresent()) {
@@ -376,6 +381,7 @@ public final class Replica implements AutoCloseable {
         parts.host().await(loop.resign(), HAND_OVER_NANOS_MAX);
         loop.close();
         apply.close();
+        log.tail().close();
         snapshots.close();
         parts.node().log().awaitWritten();
         parts.callbacks().close();

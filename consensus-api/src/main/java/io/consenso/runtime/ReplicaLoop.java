@@ -309,7 +309,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         ended = true;
         parts.transport().unsubscribe(parts.group());
         inbox.clear();
-        snapshots.transfer().want(Optional.empty());
+        snapshots.transfer().stop();
         // A stopped replica is not a leader and reports no leader.
         boolean isElectable = progress.role() == Role.LEADER || progress.role() == Role.CANDIDATE;
         Role role = isElectable ? Role.FOLLOWER : progress.role();
@@ -430,6 +430,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         follow(before, ready, now);
         expireRequests(now);
         long sleepAt = sleep.follow(progress, isIdle(), now);
+        if (sleep.isAsleep()) {
+            log.tail().release();
+        }
         long engineAt = sleep.wakeAt(ready.wakeAtNanos());
         armTimer(Math.min(Math.min(engineAt, sleepAt), formation.introduce(now)), now);
     }

@@ -168,7 +168,9 @@ public final class ReplicaOptions {
 
         /**
          * Sets when a replica takes a snapshot: after this many entries, after this many bytes of log, or after this
-         * time if anything was applied, whichever comes first. Defaults: 100,000 entries, 128 MiB, 1 h.
+         * time if anything was applied, whichever comes first. If the last snapshot is longer than {@code bytes}, the
+         * next one waits until the log has grown by about its length, or for the time.
+         * Defaults: 100,000 entries, 128 MiB, 1 h.
          */
         public Builder snapshotEvery(long entries, long bytes, Duration interval) {
             snapshotEntries = entries;
@@ -201,7 +203,10 @@ public final class ReplicaOptions {
             return this;
         }
 
-        /** Sets how many bytes of the entries on disk are also kept in memory. Default: 16 MiB. */
+        /**
+         * Sets how many bytes of the entries on disk are also kept in memory. The groups of a node share this limit: if
+         * they keep more together, this one keeps only entries that it has not applied yet. Default: 16 MiB.
+         */
         public Builder cacheBytes(long bytes) {
             cacheBytes = bytes;
             return this;

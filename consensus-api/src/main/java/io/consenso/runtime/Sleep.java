@@ -58,6 +58,10 @@ final class Sleep {
         leaderHeardAt = nowNanos;
     }
 
+    boolean isAsleep() {
+        return isAsleep;
+    }
+
     /** Returns the time for the engine, which does not include the time that this replica has slept. */
     long engineTime(long nowNanos) {
         return (isAsleep ? asleepSince : nowNanos) - sleptNanos;

@@ -59,6 +59,7 @@ final class SnapshotTransfer {
     /** Whether a fetched snapshot is waiting for the state machine or being restored. */
     private volatile boolean isRestoring;
 
+    private volatile boolean isStopped;
     private long requests;
     private long openedAtNanos;
     private long retryNanos = RETRY_NANOS;
@@ -140,9 +141,14 @@ final class SnapshotTransfer {
         });
     }
 
+    /** Stops fetching, and stops asking peers to keep their logs. Loop lane. */
+    void stop() {
+        isStopped = true;
+        want(Optional.empty());
+    }
+
     /** Stops fetching and ends the lane that writes snapshots. */
     void close() {
-        held = Optional.empty();
         lane.execute(() -> begin(Optional.empty()));
         lane.close();
     }
@@ -280,7 +286,10 @@ final class SnapshotTransfer {
      */
     private void hold(Optional<Fetch> fetch, long length) {
         // A leader already has all entries.
-        if (fetch.isPresent() && held.equals(fetch) && progress.get().role() != Role.LEADER) {
+        if (!isStopped
+                && fetch.isPresent()
+                && held.equals(fetch)
+                && progress.get().role() != Role.LEADER) {
             PeerId source = fetch.get().from();
             FetchWindow.Chunk none = new FetchWindow.Chunk(length, 0);
             send(source, fetch.get().meta(), none);

@@ -15,6 +15,9 @@ import java.util.SortedSet;
  * <p>The replicas of a group should not capture their states at the same entry. Each replica therefore shifts its
  * intervals by a different fraction. For entries and bytes, which are counted from the beginning of the log, a snapshot
  * is due each time the shifted count passes a multiple of the interval.
+ *
+ * <p>A snapshot that is longer than the interval in bytes is replaced only when the log has grown by about its length,
+ * or after the time. Otherwise the disk would write much more for snapshots than for the log.
  */
 final class SnapshotTrigger {
     static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -26,6 +29,7 @@ final class SnapshotTrigger {
     private Extent applied = Extent.NONE;
     private Marks marks = Marks.at(Extent.NONE);
     private Marks marksBefore = marks;
+    private long snapshotLength;
     private long sinceNanos;
     private boolean inProgress;
     private boolean isRetry;
@@ -101,9 +105,15 @@ final class SnapshotTrigger {
         if (isRetry) {
             return nowNanos - sinceNanos >= retryNanos;
         }
-        return isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
-                || isComplete(options.snapshotBytes(), marks.captured().bytes(), applied.bytes())
-                || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
+        boolean isLogLong =
+                isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
+                        || isComplete(options.snapshotBytes(), marks.captured().bytes(), applied.bytes());
+        return (isLogLong && isWorthWriting()) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
+    }
+
+    private boolean isWorthWriting() {
+        return snapshotLength <= options.snapshotBytes()
+                || applied.bytes() - marks.captured().bytes() >= staggered(snapshotLength);
     }
 
     private boolean isComplete(long interval, long from, long to) {
@@ -116,7 +126,10 @@ final class SnapshotTrigger {
     }
 
     private long intervalNanos() {
-        long interval = options.snapshotInterval().toNanos();
+        return staggered(options.snapshotInterval().toNanos());
+    }
+
+    private long staggered(long interval) {
         return interval - (long) (interval * share / 4);
     }
 
@@ -142,8 +155,9 @@ final class SnapshotTrigger {
         return Math.max(sinceNanos + interval - nowNanos, Math.min(interval, LOOK_AGAIN_NANOS));
     }
 
-    /** Reports that the snapshot, or a newer one, is durable. */
-    void finished(long nowNanos) {
+    /** Reports that the snapshot, or a newer one, is durable and has this length. */
+    void finished(long length, long nowNanos) {
+        snapshotLength = length;
         inProgress = false;
         isRetry = false;
         retryNanos = RETRY_NANOS;
@@ -162,8 +176,9 @@ final class SnapshotTrigger {
         sinceNanos = nowNanos;
     }
 
-    /** Reports that the state was restored from a snapshot. */
-    void restored(long index, long bytes, long nowNanos) {
+    /** Reports that the state was restored from a snapshot of this length. */
+    void restored(long index, long bytes, long length, long nowNanos) {
+        snapshotLength = length;
         applied = new Extent(index, bytes);
         marks = Marks.at(applied);
         marksBefore = marks;

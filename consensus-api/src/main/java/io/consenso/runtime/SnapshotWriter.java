@@ -11,6 +11,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ final class SnapshotWriter {
      *
      * @param checkpoints completed with the newest snapshot after this one is written; failed if writing fails
      * @param onStored called before the checkpoints are completed, if this snapshot was stored
-     * @param onFinished called last, with whether this or a newer snapshot is durable
+     * @param onFinished called last, with this or a newer snapshot if it is durable
      */
     void write(
             SnapshotMeta meta,
@@ -52,22 +53,22 @@ final class SnapshotWriter {
             ReplicatedState.Snapshot state,
             List<CompletableFuture<SnapshotMeta>> checkpoints,
             Consumer<SnapshotMeta> onStored,
-            Consumer<Boolean> onFinished) {
+            Consumer<Optional<SnapshotStore.Stored>> onFinished) {
         lane.execute(() -> {
-            boolean isDurable = false;
+            Optional<SnapshotStore.Stored> durable = Optional.empty();
             try {
                 if (writeNow(meta, header, state)) {
                     onStored.accept(meta);
                 }
-                isDurable = true;
-                SnapshotMeta newest = store.latest().orElseThrow().meta();
+                durable = store.latest();
+                SnapshotMeta newest = durable.orElseThrow().meta();
                 checkpoints.forEach(future -> callbacks.complete(() -> future.complete(newest)));
             } catch (Throwable t) {
                 LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
                 checkpoints.forEach(future -> callbacks.fail(future, t));
             } finally {
                 release(state);
-                onFinished.accept(isDurable);
+                onFinished.accept(durable);
             }
         });
     }

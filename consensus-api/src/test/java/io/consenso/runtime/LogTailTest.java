@@ -21,15 +21,17 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** The tail must return the same results as if every change were durable immediately. */
 final class LogTailTest {
     private final MapLog disk = new MapLog();
+    private final AtomicLong nodeBytes = new AtomicLong();
 
     @Test
     void entriesAreVisibleBeforeTheyAreDurable() {
-        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20);
+        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20, nodeBytes);
         tail.append(1, puts(entry(1, 1), entry(2, 1)));
         assertThat(tail.lastIndex()).isEqualTo(2);
         assertThat(tail.entries(1, 3, 1 << 20)).hasSize(2);
@@ -42,7 +44,7 @@ final class LogTailTest {
      */
     @Test
     void gapAfterAnInstalledSnapshotNeedsNoMemory() {
-        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20);
+        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20, nodeBytes);
         tail.append(1, puts(entry(1, 1)));
         long far = Long.MAX_VALUE / 2;
         tail.append(
@@ -61,7 +63,7 @@ final class LogTailTest {
     void damagedEntryIsReplacedWithoutReadingIt() {
         disk.apply(puts(entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1)));
         disk.damaged.addAll(List.of(2L, 4L));
-        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20);
+        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20, nodeBytes);
         tail.append(1, puts(entry(2, 2)));
         assertThat(tail.epochAt(2)).hasValue(2);
         assertThat(tail.entries(1, 4, 1 << 20)).containsExactly(entry(1, 1), entry(2, 2), entry(3, 1));
@@ -69,6 +71,28 @@ final class LogTailTest {
         disk.apply(puts(entry(2, 2)));
         tail.persisted(1);
         assertThat(tail.entries(1, 4, 1 << 20)).containsExactly(entry(1, 1), entry(2, 2), entry(3, 1));
+    }
+
+    @Test
+    void groupsShareOneLimitButKeepEntriesThatAreNotApplied() {
+        Log.Batch three = puts(entry(1, 1), entry(2, 1), entry(3, 1));
+        long size = entry(1, 1).size();
+        LogTail first = new LogTail(disk, 3 * size, 1 << 20, nodeBytes);
+        LogTail second = new LogTail(disk, 3 * size, 1 << 20, nodeBytes);
+        disk.apply(three);
+
+        for (LogTail tail : List.of(first, second)) {
+            tail.append(1, three);
+            tail.persisted(1);
+            tail.applied(2);
+        }
+
+        assertThat(nodeBytes).hasValue(4 * size);
+        assertThat(second.entries(1, 4, 1 << 20)).isEqualTo(three.entries());
+        first.close();
+        assertThat(nodeBytes).hasValue(size);
+        second.release();
+        assertThat(nodeBytes).hasValue(0);
     }
 
     @Test
@@ -82,15 +106,17 @@ final class LogTailTest {
         MapLog disk = new MapLog();
         MapLog model = new MapLog();
         ArrayDeque<Log.Batch> unwritten = new ArrayDeque<>();
-        LogTail tail = new LogTail(disk, 200, 1 << 20);
+        LogTail tail = new LogTail(disk, 200, 1 << 20, new AtomicLong());
         long batch = 0;
         long durable = 0;
         for (int step = 0; step < 200; step++) {
             if (random.nextInt(3) == 0 && !unwritten.isEmpty()) {
                 disk.apply(unwritten.remove());
                 tail.persisted(++durable);
+            } else if (random.nextInt(20) == 0) {
+                tail.release();
             } else if (random.nextInt(40) == 0 && unwritten.isEmpty()) {
-                tail = new LogTail(disk, 200, 1 << 20);
+                tail = new LogTail(disk, 200, 1 << 20, new AtomicLong());
             } else {
                 Log.Batch change = randomChange(random, model);
                 batch++;

@@ -133,8 +133,8 @@ final class RuntimeMutants {
                         "entries-leave-memory-before-durable",
                         "An entry stays in memory until it is on disk.",
                         "LogTail",
-                        "keepFrom = Math.min(keepFrom, write.lowestIndex());",
-                        "keepFrom = Math.max(keepFrom, write.lowestIndex());"));
+                        "first = Math.min(first, write.lowestIndex());",
+                        "first = Math.max(first, write.lowestIndex());"));
     }
 
     private static List<Mutant> applying() {

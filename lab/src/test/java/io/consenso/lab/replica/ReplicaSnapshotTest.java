@@ -462,6 +462,26 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
+    void aReplicaThatHaltsAfterAFetchDoesNotDelayTheSnapshotsOfOthers() {
+        options.trailingEntries(10).snapshotEvery(20, 1 << 30, NEVER);
+        PeerId leader = start(3);
+        PeerId behind = others(leader).get(0);
+        cluster.crash(behind);
+        proposeMany(leader, 100, "a");
+        hooks(behind).restore = () -> {
+            throw new IllegalStateException("expected by the test");
+        };
+        cluster.restart(behind);
+        runUntil(() -> cluster.isHalted(behind));
+        run(15_000);
+        long before = cluster.status(leader).appliedIndex();
+
+        proposeMany(leader, 100, "b");
+
+        assertThat(cluster.status(leader).snapshotIndex()).isGreaterThan(before);
+    }
+
+    @Test
     void aSnapshotIsSentOnceOverASlowLink() {
         options.trailingEntries(0).snapshotChunkBytes(4 << 10);
         PeerId leader = start(3);
@@ -489,6 +509,18 @@ class ReplicaSnapshotTest extends ReplicaTest {
         assertAllAgree();
         long length = snapshots(leader).latest().orElseThrow().length();
         assertThat(sent.get()).isBetween(length, length * 5 / 4);
+    }
+
+    /** The state contains all commands. A snapshot after every 10 kB would write 50 times as much as the log. */
+    @Test
+    void snapshotsOfALargeStateAreRare() {
+        options.snapshotEvery(10, 10_000, NEVER);
+        PeerId leader = start(3);
+
+        proposeMany(leader, 1_000, "x".repeat(1_000));
+
+        assertThat(cluster.peers())
+                .allSatisfy(peer -> assertThat(hooks(peer).snapshots).isBetween(5, 15));
     }
 
     @Test
