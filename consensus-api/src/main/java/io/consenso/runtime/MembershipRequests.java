@@ -95,10 +95,15 @@ final class MembershipRequests {
         this.version = version;
     }
 
-    /** Adds a request. Any thread. Throws if this replica has stopped. */
+    /** Adds a request. Any thread. Throws if this replica has stopped, or if the engine cannot have these members. */
     synchronized void add(Request request) {
         if (closed.isPresent()) {
             throw closed.get();
+        }
+        try {
+            engine.describe(request.requested);
+        } catch (IllegalArgumentException e) {
+            throw new ConsensusException.ChangeRefused("the settings do not fit these members: " + e.getMessage());
         }
         requests.add(request);
     }
@@ -109,7 +114,7 @@ final class MembershipRequests {
 
     /** Passes requests to the engine when the storage ids of all new members are known. */
     synchronized void start(Engine<?> engine, Progress progress) {
-        if (progress.role() != Role.LEADER) {
+        if (progress.role() != Role.LEADER || progress.successor().isPresent()) {
             return;
         }
         for (Request request : requests) {

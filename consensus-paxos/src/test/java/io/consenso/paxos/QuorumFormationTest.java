@@ -3,8 +3,10 @@
 package io.consenso.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -63,6 +65,25 @@ class QuorumFormationTest {
             assertThat(cluster.halted().get(added))
                     .hasMessageContaining("quorums of 2 for elections and 2 for writes")
                     .hasMessageContaining("quorums of 3 for elections and 1 for writes");
+        }
+    }
+
+    @Test
+    void aChangeToVotersThatTheQuorumsDoNotFitIsRefused() {
+        try (Simulation simulation = new Simulation(1)) {
+            SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(
+                    simulation,
+                    Paxos.engine(PaxosOptions.builder().quorums(3, 1).build()),
+                    3,
+                    JournalMachine::new);
+            PeerId leader = cluster.start().awaitLeader(SOON);
+
+            var change = cluster.changeMembership(leader, members -> members.without(leader));
+
+            assertThatThrownBy(() -> cluster.await(change, SOON))
+                    .isInstanceOf(ConsensusException.ChangeRefused.class)
+                    .hasMessageContaining("with 2 voters, quorums of 3");
+            assertThat(cluster.halted()).isEmpty();
         }
     }
 

@@ -171,15 +171,9 @@ class ReplicaVersionTest extends ReplicaTest {
     /** The request to add a member fails at its deadline, but the change is in the log and takes effect later. */
     @Test
     void theVersionDoesNotRiseWhileAnOlderBuildMayStillBeAdded() {
-        options.requestTimeout(Duration.ofMillis(500));
-        startOld(4, 1, 1);
-        PeerId waiting = cluster.peers().get(3);
+        PeerId leader = startAlmostUpgraded();
         PeerId last = cluster.peers().get(0);
-        others(waiting, last).forEach(peer -> restartAs(peer, 2));
-        run(3_000);
-        PeerId leader = cluster.peers().get(1);
-        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), leader), SOON);
-        run(500);
+        PeerId waiting = cluster.peers().get(3);
         others(waiting, last).forEach(peer -> node(peer).disk().stall(Duration.ofSeconds(3)));
 
         var unused = cluster.changeMembership(leader, members -> members.withVoter(waiting, ""));
@@ -192,6 +186,36 @@ class ReplicaVersionTest extends ReplicaTest {
         assertThat(version(leader)).isEqualTo(1);
         restartAs(waiting, 2);
         awaitVersion(2);
+    }
+
+    @Test
+    void theVersionRisesAfterAnAdditionThatNeverBegan() {
+        PeerId leader = startAlmostUpgraded();
+        PeerId last = cluster.peers().get(0);
+        PeerId waiting = cluster.peers().get(3);
+        simulation.network().isolate(last);
+        var unused = cluster.transferLeadership(leader, last);
+        run(10);
+        assertThat(failureOf(cluster.changeMembership(leader, members -> members.withVoter(waiting, ""))))
+                .isInstanceOf(ConsensusException.ChangeRefused.class);
+        run(3_000);
+
+        simulation.network().heal();
+        restartAs(last, 2);
+
+        runUntil(() -> version(leader) == 2);
+    }
+
+    /** n1 and n4, which waits to join, have the old build. Returns the leader, n2. */
+    private PeerId startAlmostUpgraded() {
+        options.requestTimeout(Duration.ofMillis(500));
+        startOld(4, 1, 1);
+        cluster.peers().subList(1, 3).forEach(peer -> restartAs(peer, 2));
+        run(3_000);
+        PeerId leader = cluster.peers().get(1);
+        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), leader), SOON);
+        run(500);
+        return leader;
     }
 
     @Test
