@@ -349,7 +349,7 @@ final class ApplyLane {
                 }
                 apply(entry);
             }
-            tail.applied(applied.index());
+
             serveGranted();
             executeIfDue();
             captureIfDue();

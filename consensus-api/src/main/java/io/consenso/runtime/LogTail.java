@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * memory, older ones are read from the {@link Log}.
  *
  * <p>Thread-safe. Disk reads run outside the lock. This is correct because only durable entries are removed from
- * memory.
+ * memory. A read may end early if that happens at the same time. Engines need complete results, so only the loop lane
+ * may change the log or remove entries.
  */
 final class LogTail implements LogView {
     private static final int RING_MIN = 16;
@@ -29,7 +30,7 @@ final class LogTail implements LogView {
     private final long unsyncedBytesMax;
 
     /** The size of the entries that all groups of the node have in memory. */
-    private volatile AtomicLong nodeBytes;
+    private final AtomicLong nodeBytes;
 
     /** Entries from this index on are in memory, or missing if the log has gaps. Earlier ones are in the stored log. */
     private long memoryFrom;
@@ -107,11 +108,10 @@ final class LogTail implements LogView {
         }
     }
 
-    /** Stops counting the entries of this group for the node. */
+    /** Stops counting the entries of this group for the node. The log must not change afterwards. */
     synchronized void close() {
-        nodeBytes.addAndGet(-memoryBytes);
-        // The state machine may have closed its own replica. Then it still reports the applied entries.
-        nodeBytes = new AtomicLong(memoryBytes);
+        release();
+        count(-memoryBytes);
     }
 
     private synchronized void dropUpTo(long index, long nodeBytesMax) {

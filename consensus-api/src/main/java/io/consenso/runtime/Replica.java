@@ -381,7 +381,7 @@ public final class Replica implements AutoCloseable {
         parts.host().await(loop.resign(), HAND_OVER_NANOS_MAX);
         loop.close();
         apply.close();
-        log.tail().close();
+
         snapshots.close();
         parts.node().log().awaitWritten();
         parts.callbacks().close();

@@ -309,6 +309,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         ended = true;
         parts.transport().unsubscribe(parts.group());
         inbox.clear();
+        log.tail().close();
         snapshots.transfer().stop();
         // A stopped replica is not a leader and reports no leader.
         boolean isElectable = progress.role() == Role.LEADER || progress.role() == Role.CANDIDATE;
@@ -432,6 +433,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         long sleepAt = sleep.follow(progress, isIdle(), now);
         if (sleep.isAsleep()) {
             log.tail().release();
+        } else {
+            log.tail().applied(apply.applied().index());
         }
         long engineAt = sleep.wakeAt(ready.wakeAtNanos());
         armTimer(Math.min(Math.min(engineAt, sleepAt), formation.introduce(now)), now);
