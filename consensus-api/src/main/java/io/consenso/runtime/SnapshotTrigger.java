@@ -108,12 +108,13 @@ final class SnapshotTrigger {
         boolean isLogLong =
                 isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
                         || isComplete(options.snapshotBytes(), marks.captured().bytes(), applied.bytes());
-        return (isLogLong && isWorthWriting()) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
+        boolean isWorthWriting = applied.bytes() - marks.captured().bytes() >= distanceMin();
+        return (isLogLong && isWorthWriting) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
     }
 
-    private boolean isWorthWriting() {
-        return snapshotLength <= options.snapshotBytes()
-                || applied.bytes() - marks.captured().bytes() >= staggered(snapshotLength);
+    /** Returns how many bytes of log must be between two snapshots. */
+    private long distanceMin() {
+        return snapshotLength > options.snapshotBytes() ? staggered(snapshotLength) : 0;
     }
 
     private boolean isComplete(long interval, long from, long to) {
@@ -138,7 +139,8 @@ final class SnapshotTrigger {
      * for the peers any longer.
      */
     boolean isOverdue() {
-        return applied.bytes() - marks.keptFrom().bytes() >= options.catchUpBytesMax();
+        // The log of two large snapshots may have been written before the peer began.
+        return applied.bytes() - marks.keptFrom().bytes() - 2 * distanceMin() >= options.catchUpBytesMax();
     }
 
     /** Returns whether a snapshot will become due after some time, without further entries. */

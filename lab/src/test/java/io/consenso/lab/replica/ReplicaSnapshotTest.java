@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -179,9 +180,18 @@ class ReplicaSnapshotTest extends ReplicaTest {
         }
     }
 
+    /** A single transfer sends the snapshot 1.2 to 2.7 times, depending on which frames are lost. */
     @Test
     void aReplicaFarBehindCatchesUpBySnapshotInPiecesOverALossyLink() {
-        PeerId behind = leaveBehind(3, 1);
+        assertThat(LongStream.rangeClosed(1, 8)
+                        .mapToDouble(this::timesSentOverALossyLink)
+                        .average()
+                        .orElseThrow())
+                .isBetween(1.0, 2.0);
+    }
+
+    private double timesSentOverALossyLink(long seed) {
+        PeerId behind = leaveBehind(3, seed);
         simulation.network().options(LinkOptions.hostile().withLoss(0.2).withDuplication(0.1));
         countChunks(behind);
         cluster.restart(behind);
@@ -189,8 +199,8 @@ class ReplicaSnapshotTest extends ReplicaTest {
         cluster.awaitConverged(Duration.ofMinutes(2));
         assertAllAgree();
         assertThat(hooks(behind).restores).isEqualTo(1);
-        assertThat(chunkBytes).isBetween(length, 2 * length);
         assertThat(chunks).isGreaterThan(20);
+        return (double) chunkBytes / length;
     }
 
     @Test
@@ -521,6 +531,29 @@ class ReplicaSnapshotTest extends ReplicaTest {
 
         assertThat(cluster.peers())
                 .allSatisfy(peer -> assertThat(hooks(peer).snapshots).isBetween(5, 15));
+    }
+
+    /** The state has 260 kB. The peer may use 400 kB of log, and 130 kB are written while it restores. */
+    @Test
+    void theLogBetweenLargeSnapshotsDoesNotCountForAPeerThatCatchesUp() {
+        options.trailingEntries(5).snapshotEvery(10, 10_000, NEVER).catchUpBytesMax(400_000);
+        PeerId leader = start(3);
+        PeerId behind = others(leader).get(0);
+        String kilobyte = "x".repeat(1_000);
+        cluster.crash(behind);
+        for (int count : List.of(150, 110)) {
+            proposeMany(leader, count, kilobyte);
+            others(behind).forEach(this::checkpoint);
+        }
+        proposeMany(leader, 200, kilobyte);
+        hooks(behind).restore = () -> node(behind).takes(Duration.ofSeconds(8));
+
+        cluster.restart(behind);
+        run(2_000);
+        proposeMany(leader, 130, kilobyte);
+
+        assertAllAgree();
+        assertThat(hooks(behind).restores).isEqualTo(1);
     }
 
     @Test
