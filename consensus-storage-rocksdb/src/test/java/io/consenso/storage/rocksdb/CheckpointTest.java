@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,9 +125,10 @@ final class CheckpointTest {
         try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
             Thread writer = Thread.currentThread();
             Thread interrupting = new Thread(() -> {
-                while (!Thread.currentThread().isInterrupted()) {
+                // Without pauses, a write would end only when this thread loses its CPU.
+                for (int i = 0; i < 1_000; i++) {
                     writer.interrupt();
-                    Thread.onSpinWait();
+                    LockSupport.parkNanos(i * 1_000L);
                 }
             });
             interrupting.start();
