@@ -69,6 +69,10 @@ public final class ReplicaOptions {
         return set.snapshotInterval;
     }
 
+    public long largeSnapshotBytes() {
+        return set.largeSnapshotBytes;
+    }
+
     public long trailingEntries() {
         return set.trailingEntries;
     }
@@ -109,6 +113,7 @@ public final class ReplicaOptions {
         private long snapshotEntries = 100_000;
         private long snapshotBytes = 128L << 20;
         private Duration snapshotInterval = Duration.ofHours(1);
+        private long largeSnapshotBytes = 128L << 20;
         private long trailingEntries = 1_000;
         private long catchUpBytesMax = 2L << 30;
         private int snapshotChunkBytes = 1 << 20;
@@ -168,14 +173,21 @@ public final class ReplicaOptions {
 
         /**
          * Sets when a replica takes a snapshot: after this many entries, after this many bytes of log, or after this
-         * time if anything was applied, whichever comes first. If the last snapshot is longer than {@code bytes}, the
-         * next one waits until the log has grown by about its length, or for the time.
-         * Defaults: 100,000 entries, 128 MiB, 1 h.
+         * time if anything was applied, whichever comes first. Defaults: 100,000 entries, 128 MiB, 1 h.
          */
         public Builder snapshotEvery(long entries, long bytes, Duration interval) {
             snapshotEntries = entries;
             snapshotBytes = bytes;
             snapshotInterval = interval;
+            return this;
+        }
+
+        /**
+         * Sets above which length a snapshot is large, in bytes. After a large snapshot, the next one waits until the log
+         * has grown by about its length, or for the time of {@link #snapshotEvery}. Default: 128 MiB.
+         */
+        public Builder largeSnapshotBytes(long bytes) {
+            largeSnapshotBytes = bytes;
             return this;
         }
 
@@ -254,6 +266,7 @@ public final class ReplicaOptions {
             requirePositive("snapshotEntries", snapshotEntries);
             requirePositive("snapshotBytes", snapshotBytes);
             requirePositive("snapshotInterval", snapshotInterval.toNanos());
+            requirePositive("largeSnapshotBytes", largeSnapshotBytes);
             requirePositive("trailingEntries + 1", trailingEntries + 1);
             requirePositive("catchUpBytesMax", catchUpBytesMax);
             requirePositive("snapshotChunkBytes", snapshotChunkBytes);

@@ -16,8 +16,8 @@ import java.util.SortedSet;
  * intervals by a different fraction. For entries and bytes, which are counted from the beginning of the log, a snapshot
  * is due each time the shifted count passes a multiple of the interval.
  *
- * <p>A snapshot that is longer than the interval in bytes is replaced only when the log has grown by about its length,
- * or after the time. Otherwise the disk would write much more for snapshots than for the log.
+ * <p>A large snapshot is replaced only when the log has grown by about its length, or after the time. Otherwise
+ * the disk would write much more for snapshots than for the log.
  */
 final class SnapshotTrigger {
     static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -114,7 +114,7 @@ final class SnapshotTrigger {
 
     /** Returns how many bytes of log must be between two snapshots. */
     private long distanceMin() {
-        return snapshotLength > options.snapshotBytes() ? staggered(snapshotLength) : 0;
+        return snapshotLength > options.largeSnapshotBytes() ? staggered(snapshotLength) : 0;
     }
 
     private boolean isComplete(long interval, long from, long to) {

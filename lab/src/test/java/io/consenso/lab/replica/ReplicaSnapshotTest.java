@@ -524,7 +524,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     /** The state contains all commands. A snapshot after every 10 kB would write 50 times as much as the log. */
     @Test
     void snapshotsOfALargeStateAreRare() {
-        options.snapshotEvery(10, 10_000, NEVER);
+        options.snapshotEvery(10, 10_000, NEVER).largeSnapshotBytes(10_000);
         PeerId leader = start(3);
 
         proposeMany(leader, 1_000, "x".repeat(1_000));
@@ -536,7 +536,10 @@ class ReplicaSnapshotTest extends ReplicaTest {
     /** The state has 260 kB. The peer may use 400 kB of log, and 130 kB are written while it restores. */
     @Test
     void theLogBetweenLargeSnapshotsDoesNotCountForAPeerThatCatchesUp() {
-        options.trailingEntries(5).snapshotEvery(10, 10_000, NEVER).catchUpBytesMax(400_000);
+        options.trailingEntries(5)
+                .snapshotEvery(10, 10_000, NEVER)
+                .largeSnapshotBytes(10_000)
+                .catchUpBytesMax(400_000);
         PeerId leader = start(3);
         PeerId behind = others(leader).get(0);
         String kilobyte = "x".repeat(1_000);
