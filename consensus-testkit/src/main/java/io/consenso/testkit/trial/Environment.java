@@ -96,7 +96,7 @@ record Environment(
     /** Uses replies that exceed what sessions store. Snapshots contain them, so they are rare and have large pieces. */
     private Environment withLongReplies() {
         ReplicaOptions rare = options.toBuilder()
-                .snapshotEvery(32, 1 << 30, Duration.ofHours(1))
+                .snapshotEvery(8, 1 << 20, Duration.ofHours(1))
                 .snapshotChunkBytes(1 << 20)
                 .build();
         return new Environment(
@@ -188,6 +188,7 @@ record Environment(
                 ? options
                 : options.toBuilder()
                         .snapshotEvery(1 + variant % 100, 1 << 20, Duration.ofHours(1))
+                        .largeSnapshotBytes(10 * variant)
                         .trailingEntries(variant % 7)
                         .snapshotChunkBytes((int) (options.snapshotChunkBytes() / (1 + variant % 4)))
                         .cacheBytes(1 + variant)

@@ -12,7 +12,6 @@ import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.history.Operation.Outcome;
-import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNetwork.Loss;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -53,21 +52,18 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private static final long IDLE_EVENTS_PER_SECOND = 400;
 
     private final Trial<S> trial;
-    /** The first byte of the frame in which a replica says that it sleeps. */
-    private static final byte ASLEEP = 11;
-
     private final Environment environment;
     private final FaultSchedule schedule;
     private final Simulation simulation;
     private final Group<S> group;
     private final SimulatedCluster<ReplicatedState> cluster;
     private final Costs costs;
+    private final Traffic traffic;
     private final History history;
     private final Application application;
     private final Clients clients;
     private final long startedNanos = System.nanoTime();
     private Optional<AssertionError> finding = Optional.empty();
-    private long slept;
 
     /** The time limits for requests count from this time at the earliest, because the faults have after-effects. */
     private long settledAt;
@@ -75,12 +71,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     Run(Trial<S> trial, long seed, Optional<FaultSchedule> given, Trace trace) {
         this.trial = trial;
         simulation = new Simulation(seed, trace);
-        simulation.network().filter((from, to, group, frame) -> {
-            slept += frame.get(0) == ASLEEP ? 1 : 0;
-            return FrameFilter.Verdict.DELIVER;
-        });
         history = new History(simulation::now);
         environment = trial.environment(simulation.random("environment"));
+        traffic = new Traffic(simulation::now, environment.links().delayMin().multipliedBy(2));
+        simulation.network().filter(traffic);
         schedule = given.orElseGet(() -> FaultSchedule.draw(
                 simulation.random("faults"),
                 trial.faults(environment.replicas()),
@@ -137,6 +131,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         clientsStop();
         converges();
         requireLittleLogging();
+        requireNone(traffic.excessRepetitions());
         rests();
         closes();
         new HistoryCheck(history, group.agreement())
@@ -253,10 +248,14 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         }
         PeerId leader = awaitLeaderOfAll();
         awaitDataFor(leader);
+        long electionsBefore = costs.elections();
         long end = simulation.now() + timeouts(30).toNanos();
         cluster.node(leader).disk().stall(timeouts(30));
         pass(timeouts(10));
         cluster.peersWithData().stream().filter(peer -> !peer.equals(leader)).forEach(this::serves);
+        require(
+                simulation.now() < end || costs.elections() > electionsBefore,
+                "the group waited for the disk of its leader");
         passWithoutLoadUntil(end);
     }
 
@@ -454,7 +453,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.put(
                 "long replies",
                 environment.hasLongReplies() ? (long) group.agreement().size() : 0);
-        effects.put("replica sleeps", slept);
+        effects.put("replica sleeps", traffic.slept());
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) group.faults().wiped().size());
         effects.put("formed without late nodes", group.formsWithoutLate() ? 1L : 0L);

@@ -1,0 +1,68 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.testkit.simulation.FrameFilter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** Counts frames of the runtime. Their first byte tells their kind. */
+final class Traffic implements FrameFilter {
+    private static final byte SNAPSHOT_REQUEST = 3;
+    private static final byte ASLEEP = 11;
+
+    /** Each transfer repeats a few requests before it has measured the round trip. */
+    private static final int EARLY_REPETITIONS = 30;
+
+    private final LongSupplier clock;
+    private final long roundTripNanos;
+    private final Map<Request, Long> requestedAt = new HashMap<>();
+    private long requests;
+    private long repeatedEarly;
+    private long slept;
+
+    private record Request(PeerId to, Bytes frame) {}
+
+    Traffic(LongSupplier clock, Duration roundTripMin) {
+        this.clock = clock;
+        roundTripNanos = roundTripMin.toNanos();
+    }
+
+    @Override
+    public Verdict decide(PeerId from, PeerId to, String group, Bytes frame) {
+        if (frame.get(0) == ASLEEP) {
+            slept++;
+        } else if (frame.get(0) == SNAPSHOT_REQUEST) {
+            requested(new Request(to, frame));
+        }
+        return Verdict.DELIVER;
+    }
+
+    private void requested(Request request) {
+        long now = clock.getAsLong();
+        Long before = requestedAt.put(request, now);
+        if (before != null && now - before < roundTripNanos) {
+            repeatedEarly++;
+        } else {
+            requests++;
+        }
+    }
+
+    /** Returns how often a replica has gone to sleep. */
+    long slept() {
+        return slept;
+    }
+
+    /** Returns an error if many pieces of snapshots were requested again before an answer could arrive. */
+    Optional<String> excessRepetitions() {
+        return repeatedEarly > EARLY_REPETITIONS + requests / 2
+                ? Optional.of("pieces of snapshots are requested again within a round trip: " + repeatedEarly + " of "
+                        + requests)
+                : Optional.empty();
+    }
+}
