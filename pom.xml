@@ -51,7 +51,6 @@
     <argLine/>
     <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU. -->
     <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m</test.jvm>
-    <forkCount>2</forkCount>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- A run of all tests prints what fails. The rest is in target/surefire-reports. -->
@@ -500,6 +499,15 @@
         <executions>
           <execution>
             <id>sbom</id>
+            <phase>package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+          </execution>
+          <execution>
+            <!-- In a module, this goal would wait for the modules that are built at the same time. -->
+            <id>sbom-of-all</id>
+            <inherited>false</inherited>
             <phase>package</phase>
             <goals>
               <goal>makeAggregateBom</goal>

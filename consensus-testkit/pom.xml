@@ -69,6 +69,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- No other module is built at the same time. -->
+          <forkCount>2</forkCount>
           <!-- Tests parse the pictures; the module itself needs no XML. -->
           <argLine>@{argLine} ${test.jvm} --add-reads io.consenso.testkit=java.xml</argLine>
         </configuration>

@@ -102,8 +102,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests reuse ports and measure time. -->
-          <forkCount>1</forkCount>
           <!-- As everywhere, and the tests read the log. -->
           <argLine>@{argLine} ${test.jvm} -Dio.netty.leakDetection.level=paranoid --add-reads io.consenso.transport.netty=ch.qos.logback.classic,ch.qos.logback.core</argLine>
           <systemPropertyVariables>

@@ -17,6 +17,8 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- No other module is built at the same time. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

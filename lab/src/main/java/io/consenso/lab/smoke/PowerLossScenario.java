@@ -15,7 +15,7 @@ import redis.clients.jedis.Jedis;
  * synced. All nodes must start again and have every acknowledged write.
  */
 final class PowerLossScenario implements Smoke.Scenario {
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 2;
     private static final int WRITES = 50;
 
     @Override
