@@ -4,7 +4,9 @@ package io.consenso.runtime;
 
 import io.consenso.Status;
 import io.consenso.engine.Ready;
+import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -40,11 +42,17 @@ final class ReplicaLog {
 
     /** Makes the changes of the engine visible and returns them. Pass them to {@link #write}. */
     Log.Batch append(Ready<?> ready) {
-        Log.Batch change = stored.toStored(ready.persist());
+        Log.Batch change = stored.toStored(stored.isOfWitness() ? withoutCommands(ready.persist()) : ready.persist());
         if (!change.isEmpty()) {
             tail.append(ready.batch(), change);
         }
         return change;
+    }
+
+    /** A removed witness can receive commands from a member that no longer knows what it was. */
+    private static Log.Batch withoutCommands(Log.Batch batch) {
+        List<Entry> entries = batch.entries().stream().map(Entry::forWitness).toList();
+        return new Log.Batch(batch.hardState(), batch.truncateFrom(), entries, batch.compactTo());
     }
 
     /** Returns whether no write is in progress. */

@@ -109,6 +109,10 @@ final class StoredState {
         isOfWitness = isWitness;
     }
 
+    boolean isOfWitness() {
+        return isOfWitness;
+    }
+
     static String describe(GroupConfig config) {
         String witnesses = config.getWitnessesCount() == 0 ? "" : " with the witnesses " + config.getWitnessesList();
         String formed = config.getVotersList() + witnesses + " (" + config.getSettings() + ")";

@@ -289,8 +289,9 @@ final class Learner {
             node.promise(Math.max(node.promised(), entry.epoch()));
         } else {
             Entry held = node.records().at(slot).orElseThrow();
+            Entry sent = held.kind() == Entry.Kind.OMITTED ? entry.forWitness() : entry;
             InvariantViolation.check(
-                    held.kind() == entry.kind() && held.payload().equals(entry.payload()),
+                    held.kind() == sent.kind() && held.payload().equals(sent.payload()),
                     () -> "the chosen value of slot " + slot + " differs from the record of the later ballot "
                             + Ballot.toString(held.epoch()));
         }

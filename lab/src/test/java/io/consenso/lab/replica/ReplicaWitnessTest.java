@@ -179,6 +179,30 @@ class ReplicaWitnessTest extends ReplicaTest {
         assertHasNoCommands(WITNESS);
     }
 
+    /** After a restart from a snapshot, the members do not know what kind of member has been removed. */
+    @Test
+    void aRemovedWitnessThatTheMembersHaveForgottenStoresNoCommands() {
+
+        PeerId leader = startWithWitness(3, 1, WITNESS);
+        propose(leader, "first");
+        deafen(WITNESS);
+        proposeMany(leader, 20, "a");
+        change(leader, now -> now.without(WITNESS));
+        // The witness hears that it lacks entries, but cannot request them yet.
+        simulation.network().connect((from, to) -> !from.equals(WITNESS));
+        run(500);
+        checkpoint(leader);
+        cluster.crash(leader);
+        restart(leader);
+        propose(leader, "after the snapshot");
+
+        simulation.network().heal();
+        run(10_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertHasNoCommands(WITNESS);
+    }
+
     @Test
     void aRemovedWitnessDoesNotReturnAsAFullMemberWithItsDisk() {
         PeerId leader = startWithWitness(4, 1, WITNESS, N4);
