@@ -181,7 +181,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * After the faults, the group must soon have a leader, and new requests must succeed on every replica.
      */
     private void serves() {
-        cluster.awaitLeader(timeouts(10).plus(environment.state().restoring()));
+        // A replica may still restore a snapshot, or write one before it can close.
+        cluster.awaitLeader(timeouts(10)
+                .plus(environment.state().restoring())
+                .plus(environment.state().writing()));
         awaitAllMembers();
         settledAt = simulation.now() + timeouts(5).toNanos();
         cluster.peersWithData().forEach(this::serves);
@@ -409,7 +412,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
             return false;
         }
         Log log = cluster.node(peer).storage().log(Group.NAME);
-        return log.lastIndex() - log.floor().index() > environment.options().trailingEntries() + 2;
+        // A witness learns late what is committed, so its snapshot may end before the last entries.
+        long end = cluster.isWitness(peer) ? cluster.status(peer).snapshotIndex() : log.lastIndex();
+        return end - log.floor().index() > environment.options().trailingEntries() + 2;
     }
 
     /** A replica that closes completes every future. */
