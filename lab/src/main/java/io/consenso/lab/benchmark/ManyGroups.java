@@ -100,6 +100,7 @@ public final class ManyGroups implements Callable<Integer> {
         long one = writesPerSecond(single);
         System.out.printf("1 group:       %,8d writes/s%n", one);
 
+        awaitSleep();
         long heapBefore = heap();
         long startedAt = System.nanoTime();
         List<Replica> leaders = startGroups(groups);
@@ -108,7 +109,7 @@ public final class ManyGroups implements Callable<Integer> {
         long all = writesPerSecond(leaders);
         System.out.printf("%,d groups:  %,8d writes/s, %.2f of one group%n", groups, all, (double) all / one);
 
-        Thread.sleep(SLEEP_AFTER.multipliedBy(4).toMillis());
+        awaitSleep();
         double cpu = cpuShare();
         System.out.printf(
                 "%,d idle groups: %.1f %% of a core on each node, %.1f KiB of heap per replica, %d threads%n",
@@ -116,6 +117,10 @@ public final class ManyGroups implements Callable<Integer> {
                 100 * cpu / nodes.size(),
                 (heap() - heapBefore) / 1024.0 / groups / nodes.size(),
                 ManagementFactory.getThreadMXBean().getThreadCount());
+    }
+
+    private static void awaitSleep() throws InterruptedException {
+        Thread.sleep(SLEEP_AFTER.multipliedBy(4).toMillis());
     }
 
     /** Starts groups and returns their leaders. */

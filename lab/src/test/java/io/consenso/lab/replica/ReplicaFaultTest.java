@@ -565,6 +565,31 @@ class ReplicaFaultTest extends ReplicaTest {
         propose(leader, "goes on");
     }
 
+    @Test
+    void aReplicaStopsThoughThereIsNoMemoryToReportItsFault() {
+        PeerId leader = start(3);
+        PeerId follower = others(leader).get(0);
+        hooks(follower).apply = command -> {
+            throw new Error() {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                public String getMessage() {
+                    throw new OutOfMemoryError("expected by the test");
+                }
+            };
+        };
+        propose(leader, "fails on the follower");
+        run(100);
+        long last = log(follower).lastIndex();
+
+        propose(leader, "later");
+        run(100);
+
+        assertThat(cluster.isHalted(follower)).isTrue();
+        assertThat(log(follower).lastIndex()).isEqualTo(last);
+    }
+
     private void assertHalted(PeerId peer, String why) {
         Status status = cluster.status(peer);
         assertThat(status.fault()).hasValueSatisfying(fault -> assertThat(fault).hasMessageContaining(why));
