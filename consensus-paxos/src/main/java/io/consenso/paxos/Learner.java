@@ -342,7 +342,8 @@ final class Learner {
         if (fetch.equals(Optional.of(failed))) {
             fetch = Optional.empty();
             asked = Optional.empty();
-            askAt = node.now();
+            // The same peer may be next, and offer the same snapshot.
+            askAt = node.now() + node.options().heartbeatInterval().toNanos();
         }
     }
 

@@ -91,6 +91,25 @@ class CatchUpScenarioTest {
         assertThat(harness.poll().progress().fetch()).contains(new Fetch(N3, meta(450, OLD)));
     }
 
+    /** A peer offers a snapshot that it has replaced for as long as it restores the newer one. */
+    @Test
+    void aSnapshotThatIsGoneIsNotRequestedWithoutAPause() {
+        EngineHarness harness = new EngineHarness().start();
+        harness.receive(N2, new Message.ReadProbeReply(1, 500, 500));
+        int asked = 0;
+
+        for (int i = 0; i < 500; i++) {
+            if (!sent(harness.passTime(T / 1_000).pollAndPersist(), N2, Message.LearnRequest.class)
+                    .isEmpty()) {
+                asked++;
+                harness.receive(N2, new Message.SnapshotOffer(500, meta(400, OLD)));
+                harness.engine().fetchFailed(new Fetch(N2, meta(400, OLD)));
+            }
+        }
+
+        assertThat(asked).isBetween(2, 6);
+    }
+
     /** Each read of the store may need a disk seek. */
     @Test
     void aPeerWithoutRecordsIsAnsweredWithOneReadOfTheStore() {
