@@ -268,15 +268,21 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      */
     private void awaitDataFor(PeerId leader) {
         if (trial.hasWitness()) {
-            long known = cluster.status(leader).commitIndex();
-            require(
-                    simulation.runUntil(
-                            () -> cluster.peersWithData().stream()
-                                    .allMatch(peer -> cluster.status(peer).commitIndex() >= known),
-                            timeToCatchUp()),
-                    "not all replicas have the commands of the leader");
+            long deadline = simulation.now() + timeToCatchUp().toNanos();
+            while (!isFollowedClosely(leader)) {
+                require(simulation.now() < deadline, "not all replicas have the commands of the leader");
+            }
             pass(timeouts(1));
         }
+    }
+
+    /** Returns whether all replicas learn within an election timeout what the leader has committed now. */
+    private boolean isFollowedClosely(PeerId leader) {
+        long known = cluster.status(leader).commitIndex();
+        return simulation.runUntil(
+                () -> cluster.peersWithData().stream()
+                        .allMatch(peer -> cluster.status(peer).commitIndex() >= known),
+                timeouts(1));
     }
 
     /** Returns whether a snapshot arrives within seconds although some of its pieces are lost. */
