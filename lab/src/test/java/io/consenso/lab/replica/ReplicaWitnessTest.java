@@ -191,9 +191,11 @@ class ReplicaWitnessTest extends ReplicaTest {
         // The witness hears that it lacks entries, but cannot request them yet.
         simulation.network().connect((from, to) -> !from.equals(WITNESS));
         run(500);
-        checkpoint(leader);
-        cluster.crash(leader);
-        restart(leader);
+        for (PeerId member : others(WITNESS)) {
+            checkpoint(member);
+            cluster.crash(member);
+            restart(member);
+        }
         propose(leader, "after the snapshot");
 
         simulation.network().heal();
