@@ -43,6 +43,7 @@ final class Learner {
     private final LearnWindow window;
     private Optional<PeerId> asked = Optional.empty();
     private long askAt;
+    private long askAfterFailureAt = Long.MIN_VALUE;
     private boolean isUrgent;
     private int turns = -1;
     private long progressAt;
@@ -343,7 +344,8 @@ final class Learner {
             fetch = Optional.empty();
             asked = Optional.empty();
             // The same peer may be next, and offer the same snapshot.
-            askAt = node.now() + node.options().heartbeatInterval().toNanos();
+            askAt = Math.max(node.now(), askAfterFailureAt);
+            askAfterFailureAt = askAt + node.options().heartbeatInterval().toNanos();
         }
     }
 
