@@ -140,7 +140,9 @@ final class SystemHost implements Host {
 
         private final String name;
         private final boolean isLight;
-        private final Runnable toPool = () -> pool.execute(() -> run(Integer.MAX_VALUE));
+
+        /** Created in advance: if an allocation failed after the lane has become busy, it would never run again. */
+        private final Runnable toPool = this::submit;
 
         // Guarded by this.
         private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(2);
@@ -229,6 +231,10 @@ final class SystemHost implements Host {
 
         private void continueInPool() {
             handOver(toPool);
+        }
+
+        private void submit() {
+            pool.execute(() -> run(Integer.MAX_VALUE));
         }
 
         private void run(int tasksMax) {
