@@ -349,7 +349,6 @@ final class ApplyLane {
                 }
                 apply(entry);
             }
-
             serveGranted();
             executeIfDue();
             captureIfDue();

@@ -33,11 +33,12 @@ final class Ordering {
     private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
 
     /**
-     * The proposals since the last poll, and after the poll those that the engine has refused. They are proposed again. If
-     * they were dropped, their owners would also repeat the commands before them, which are in the log already.
+     * The proposals that the engine has not accepted yet. Refused ones are proposed again. If they were dropped, their
+     * owners would also repeat the commands before them, which are in the log already.
      */
     private final List<Engine.Proposal> unaccepted = new ArrayList<>();
 
+    /** Whether the next poll tells which of them the engine has refused. */
     private boolean isProposed;
 
     /** The last state that the owner of each session has reported. */

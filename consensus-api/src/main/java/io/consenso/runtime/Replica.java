@@ -126,7 +126,6 @@ public final class Replica implements AutoCloseable {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, parts.self(), setup.founders(), parts.host().nanoTime());
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
-
         SnapshotStore store = parts.storage().snapshots(parts.group());
         Optional<SnapshotStore.Stored> newest = store.latest();
         if (newest.isPresent()) {
@@ -381,7 +380,6 @@ public final class Replica implements AutoCloseable {
         parts.host().await(loop.resign(), HAND_OVER_NANOS_MAX);
         loop.close();
         apply.close();
-
         snapshots.close();
         parts.node().log().awaitWritten();
         parts.callbacks().close();

@@ -183,8 +183,8 @@ public final class ReplicaOptions {
         }
 
         /**
-         * Sets above which length a snapshot is large, in bytes. After a large snapshot, the next one waits until the log
-         * has grown by about its length, or for the time of {@link #snapshotEvery}. Default: 128 MiB.
+         * Sets above which length a snapshot is large, in bytes. After a large snapshot, the next one waits until the
+         * log has grown by about its length, or for the time of {@link #snapshotEvery}. Default: 128 MiB.
          */
         public Builder largeSnapshotBytes(long bytes) {
             largeSnapshotBytes = bytes;

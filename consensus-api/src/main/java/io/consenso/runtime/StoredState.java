@@ -76,7 +76,6 @@ final class StoredState {
             hasJoined = state.getJoined();
             isOfWitness = state.getWitness();
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
-
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }

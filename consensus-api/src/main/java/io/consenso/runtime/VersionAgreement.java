@@ -100,7 +100,7 @@ final class VersionAgreement {
         joining.clear();
     }
 
-    /** Counts these processes as members until the members have changed. A change can take effect after its deadline. */
+    /** Counts these processes as members until the members change. A change can take effect after its deadline. */
     void mayJoin(Set<PeerId> added, Membership current) {
         added.forEach(peer -> joining.put(peer, current.index()));
     }

@@ -130,9 +130,9 @@ final class SystemHost implements Host {
     }
 
     /**
-     * A lane without a thread of its own. If it is idle, a light lane runs a task at once on the thread that submits it,
-     * and another lane borrows that thread if it is a {@link LendingThread}. The thread also runs tasks that others submit
-     * in the meantime, up to a limit. All other tasks run in the pool.
+     * A lane without its own thread. An idle light lane runs a task at once on the thread that submits it. Another idle
+     * lane borrows that thread if it is a {@link LendingThread}. The thread also runs tasks that others submit in the
+     * meantime, up to a limit. All other tasks run in the pool.
      */
     private final class SharedLane implements Lane {
         private static final int LIGHT_TASKS_MAX = 16;
