@@ -110,12 +110,12 @@ final class RuntimeLimitMutants {
                         "if (lane == null) {",
                         "ReplicaTransferTest#r27_aLeaderWhoseDiskFailsHandsOverBeforeItHalts"),
                 mutant(
-                        "commands-lost-in-a-transfer",
-                        "A leader that hands over keeps commands in its queue.",
-                        "ReplicaLoop",
-                        "return progress.role() == Role.LEADER && progress.successor().isEmpty();",
-                        "return progress.role() == Role.LEADER;",
-                        "ReplicaTransferTest#r31_s42_aTransferToAReplicaThatFallsSilentEndsAndForwardedCommandsWaitInTheQueue"),
+                        "refused-entry-dropped",
+                        "A leader proposes a refused entry again, and not the commands before it.",
+                        "Ordering",
+                        "// The engine has room again after one of its next inputs.",
+                        "unaccepted.clear(); proposals.resend();",
+                        "ReplicaProposalTest#commandsAreLoggedOnceThoughTheEngineRefusesEntries"),
                 mutant(
                         "preferred-leader-ignored",
                         "A leader hands over to a replica that is preferred to it.",

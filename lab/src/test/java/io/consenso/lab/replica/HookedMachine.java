@@ -6,6 +6,8 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
 import io.consenso.testkit.machine.JournalMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -102,6 +104,11 @@ final class HookedMachine implements StateMachine {
     public void restore(InputStream in) throws IOException {
         hooks.restores++;
         hooks.restore.run();
-        journal.restore(in);
+        // Reads single bytes, like a state machine with small records.
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            content.write(next);
+        }
+        journal.restore(new ByteArrayInputStream(content.toByteArray()));
     }
 }
