@@ -7,7 +7,10 @@ import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.EngineObserver;
+import io.consenso.testkit.history.Operation;
 import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 
@@ -99,15 +102,36 @@ final class Costs {
      *
      * @param maySessionsExpire whether commands may have been logged in an expired session first
      */
-    Optional<String> excessLogging(int replicas, long commands, long commandBytes, boolean maySessionsExpire) {
+    Optional<String> excessLogging(int replicas, List<Operation> operations, boolean maySessionsExpire) {
+        return excessLogging(replicas, operations, LOGGED_PER_USEFUL_BYTE + (maySessionsExpire ? 1 : 0), SMALL);
+    }
+
+    /** Forgets what was logged so far. */
+    void countLoggingAnew() {
+        loggedBytes = 0;
+        entries = 0;
+        replacedDisks = 0;
+        openAtElections = 0;
+    }
+
+    /** Returns an error unless the commands since {@link #countLoggingAnew} were logged once. */
+    Optional<String> repeatedLogging(int replicas, List<Operation> operations) {
+        return excessLogging(replicas, operations, 1, (long) replicas * ENTRY_OVERHEAD);
+    }
+
+    private Optional<String> excessLogging(int replicas, List<Operation> operations, double times, long spareBytes) {
+        LongSummaryStatistics sent = operations.stream()
+                .filter(operation ->
+                        operation.kind() == Operation.Kind.COMMAND && operation.outcome() != Operation.Outcome.FAILED)
+                .mapToLong(operation -> operation.asked().length() + Long.BYTES + COMMAND_OVERHEAD)
+                .summaryStatistics();
         long logs = (long) replicas + replacedDisks;
-        long useful = logs * (commandBytes + commands * COMMAND_OVERHEAD);
+        long useful = logs * sent.getSum();
         long logged = loggedBytes - entries * ENTRY_OVERHEAD;
-        double times =
-                LOGGED_PER_USEFUL_BYTE + (maySessionsExpire ? 1 : 0) + (double) openAtElections / Math.max(1, commands);
+        double byElections = (double) openAtElections / Math.max(1, sent.getCount());
         return when(
-                logged > times * useful + SMALL,
-                logged + " bytes of commands written to logs for " + useful + " that were sent:  " + commands
+                logged > (times + byElections) * useful + spareBytes,
+                logged + " bytes of commands written to logs for " + useful + " that were sent: " + sent.getCount()
                         + " commands on " + logs + " disks, in " + entries + " entries in all");
     }
 

@@ -10,7 +10,6 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.History;
-import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.history.Operation.Outcome;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNetwork.Loss;
@@ -19,7 +18,6 @@ import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.Work;
 import io.consenso.testkit.trace.Trace;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +48,8 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * An idle replica only exchanges heartbeats. More events in a second mean a busy loop or too many messages.
      */
     private static final long IDLE_EVENTS_PER_SECOND = 400;
+
+    private static final int COMMANDS_AFTER_LOSS = 24;
 
     private final Trial<S> trial;
     private final Environment environment;
@@ -131,6 +131,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         clientsStop();
         converges();
         requireLittleLogging();
+        logsCommandsOnceAfterALoss();
         requireNone(traffic.excessRepetitions());
         rests();
         closes();
@@ -354,19 +355,40 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * replication styles the log contains updates or decisions instead of commands.
      */
     private void requireLittleLogging() {
-        if (!environment.links().inOrder() || !trial.isActive()) {
+        if (environment.links().inOrder() && trial.isActive()) {
+            requireNone(costs.excessLogging(environment.replicas(), history.operations(), maySessionsExpire()));
+        }
+    }
+
+    /** A follower forwards commands one by one, and the first one is lost. The others must not be logged twice. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
+    private void logsCommandsOnceAfterALoss() {
+        PeerId leader = cluster.awaitLeader(timeouts(10));
+        Optional<PeerId> follower = cluster.peersWithData().stream()
+                .filter(peer -> !peer.equals(leader))
+                .findFirst();
+        if (follower.isEmpty() || !trial.isActive() || maySessionsExpire() || environment.hasLongReplies()) {
             return;
         }
-        List<Operation> sent = history.operations().stream()
-                .filter(operation ->
-                        operation.kind() == Operation.Kind.COMMAND && operation.outcome() != Outcome.FAILED)
-                .toList();
-        long bytes = sent.stream()
-                .mapToLong(operation -> operation.asked().length() + Long.BYTES)
-                .sum();
-        boolean maySessionsExpire = environment.options().sessionTtl().toNanos() < simulation.now()
+        serves(follower.get(), false);
+        cluster.awaitConverged(timeToCatchUp());
+        int before = history.operations().size();
+        costs.countLoggingAnew();
+        traffic.loseNextForward();
+        for (int i = 0; i < COMMANDS_AFTER_LOSS; i++) {
+            clients.first().ask(follower.get(), false);
+            pass(Duration.ofNanos(10_000));
+        }
+        simulation.runUntil(() -> history.open().isEmpty(), timeToCatchUp());
+        cluster.awaitConverged(timeToCatchUp());
+        requireNone(costs.repeatedLogging(
+                environment.replicas(),
+                history.operations().subList(before, history.operations().size())));
+    }
+
+    private boolean maySessionsExpire() {
+        return environment.options().sessionTtl().toNanos() < simulation.now()
                 || group.faults().injected().containsKey(FaultKind.CLOCK_JUMP);
-        requireNone(costs.excessLogging(environment.replicas(), sent.size(), bytes, maySessionsExpire));
     }
 
     private void requireNone(Optional<String> excess) {

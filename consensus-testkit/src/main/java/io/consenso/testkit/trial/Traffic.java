@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 
 /** Counts frames of the runtime. Their first byte tells their kind. */
 final class Traffic implements FrameFilter {
+    private static final byte FORWARD = 2;
     private static final byte SNAPSHOT_REQUEST = 3;
     private static final byte ASLEEP = 11;
 
@@ -25,6 +26,7 @@ final class Traffic implements FrameFilter {
     private long requests;
     private long repeatedEarly;
     private long slept;
+    private boolean losesForward;
 
     private record Request(PeerId to, Bytes frame) {}
 
@@ -39,8 +41,16 @@ final class Traffic implements FrameFilter {
             slept++;
         } else if (frame.get(0) == SNAPSHOT_REQUEST) {
             requested(new Request(to, frame));
+        } else if (frame.get(0) == FORWARD && losesForward) {
+            losesForward = false;
+            return Verdict.DROP;
         }
         return Verdict.DELIVER;
+    }
+
+    /** Drops the next commands that a follower sends to the leader. */
+    void loseNextForward() {
+        losesForward = true;
     }
 
     private void requested(Request request) {
