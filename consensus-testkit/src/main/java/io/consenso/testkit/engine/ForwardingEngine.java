@@ -9,8 +9,6 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
-import io.consenso.spi.Entry;
-import io.consenso.spi.Log;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -35,60 +33,10 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     /** Returns a factory that wraps each engine of another factory. */
     public static <M> EngineFactory<M> around(
             EngineFactory<M> factory, BiFunction<EngineFactory.Boot, Engine<M>, Engine<M>> wrap) {
-        return new EngineFactory<>() {
-            @Override
-            public String name() {
-                return factory.name();
-            }
-
-            @Override
-            public String describe(Membership membership) {
-                return factory.describe(membership);
-            }
-
-            @Override
-            public String settings(Membership membership) {
-                return factory.settings(membership);
-            }
-
-            @Override
-            public boolean mayPause() {
-                return factory.mayPause();
-            }
-
-            @Override
-            public int writeQuorum(Membership membership) {
-                return factory.writeQuorum(membership);
-            }
-
-            @Override
-            public int electionQuorum(Membership membership) {
-                return factory.electionQuorum(membership);
-            }
-
-            @Override
-            public Log.Batch continueAlone(Boot boot, long storageId) {
-                return factory.continueAlone(boot, storageId);
-            }
-
+        return new ForwardingFactory<>(factory) {
             @Override
             public Engine<M> create(Boot boot) {
-                return wrap.apply(boot, factory.create(boot));
-            }
-
-            @Override
-            public Codec<M> codec() {
-                return factory.codec();
-            }
-
-            @Override
-            public List<Entry> entries(M message) {
-                return factory.entries(message);
-            }
-
-            @Override
-            public long messageBytesMax(long payloadBytesMax) {
-                return factory.messageBytesMax(payloadBytesMax);
+                return wrap.apply(boot, super.create(boot));
             }
         };
     }

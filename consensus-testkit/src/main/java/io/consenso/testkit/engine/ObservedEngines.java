@@ -3,14 +3,11 @@
 package io.consenso.testkit.engine;
 
 import io.consenso.Bytes;
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
-import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
-import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,8 +26,7 @@ import java.util.function.Predicate;
  *
  * @param <M> the engines' messages
  */
-public final class ObservedEngines<M> implements EngineFactory<M> {
-    private final EngineFactory<M> inner;
+public final class ObservedEngines<M> extends ForwardingFactory<M> {
     private final EngineObserver<M> observer;
     private final EngineObserver<M> ignoring = new EngineObserver<>() {};
     private final Predicate<PeerId> isUp;
@@ -38,7 +34,7 @@ public final class ObservedEngines<M> implements EngineFactory<M> {
     private final Map<PeerId, Engine<M>> newest = new TreeMap<>();
 
     private ObservedEngines(EngineFactory<M> inner, EngineObserver<M> observer, Predicate<PeerId> isUp) {
-        this.inner = inner;
+        super(inner);
         this.observer = observer;
         this.isUp = isUp;
     }
@@ -58,45 +54,10 @@ public final class ObservedEngines<M> implements EngineFactory<M> {
     }
 
     @Override
-    public String name() {
-        return inner.name();
-    }
-
-    @Override
-    public String describe(Membership membership) {
-        return inner.describe(membership);
-    }
-
-    @Override
-    public String settings(Membership membership) {
-        return inner.settings(membership);
-    }
-
-    @Override
-    public boolean mayPause() {
-        return inner.mayPause();
-    }
-
-    @Override
-    public int writeQuorum(Membership membership) {
-        return inner.writeQuorum(membership);
-    }
-
-    @Override
-    public int electionQuorum(Membership membership) {
-        return inner.electionQuorum(membership);
-    }
-
-    @Override
-    public Log.Batch continueAlone(Boot boot, long storageId) {
-        return inner.continueAlone(boot, storageId);
-    }
-
-    @Override
     public Engine<M> create(Boot boot) {
         recipients.put(boot.self(), new IdentityHashMap<>());
         observer.booted(boot.self(), boot);
-        Engine<M> engine = new ObservedEngine<>(inner.create(boot), boot.self(), boot.log(), this);
+        Engine<M> engine = new ObservedEngine<>(super.create(boot), boot.self(), boot.log(), this);
         newest.put(boot.self(), engine);
         return engine;
     }
@@ -139,17 +100,7 @@ public final class ObservedEngines<M> implements EngineFactory<M> {
 
     @Override
     public Codec<M> codec() {
-        return new ObservedCodec(inner.codec());
-    }
-
-    @Override
-    public List<Entry> entries(M message) {
-        return inner.entries(message);
-    }
-
-    @Override
-    public long messageBytesMax(long payloadBytesMax) {
-        return inner.messageBytesMax(payloadBytesMax);
+        return new ObservedCodec(super.codec());
     }
 
     private final class ObservedCodec implements Codec<M> {

@@ -1,0 +1,74 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.engine;
+
+import io.consenso.Membership;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import java.util.List;
+
+/** Forwards all calls to another factory. Subclasses override what they change. */
+class ForwardingFactory<M> implements EngineFactory<M> {
+    private final EngineFactory<M> factory;
+
+    ForwardingFactory(EngineFactory<M> factory) {
+        this.factory = factory;
+    }
+
+    @Override
+    public String name() {
+        return factory.name();
+    }
+
+    @Override
+    public String describe(Membership membership) {
+        return factory.describe(membership);
+    }
+
+    @Override
+    public String settings(Membership membership) {
+        return factory.settings(membership);
+    }
+
+    @Override
+    public boolean mayPause() {
+        return factory.mayPause();
+    }
+
+    @Override
+    public int writeQuorum(Membership membership) {
+        return factory.writeQuorum(membership);
+    }
+
+    @Override
+    public int electionQuorum(Membership membership) {
+        return factory.electionQuorum(membership);
+    }
+
+    @Override
+    public Log.Batch continueAlone(Boot boot, long storageId) {
+        return factory.continueAlone(boot, storageId);
+    }
+
+    @Override
+    public Engine<M> create(Boot boot) {
+        return factory.create(boot);
+    }
+
+    @Override
+    public Codec<M> codec() {
+        return factory.codec();
+    }
+
+    @Override
+    public List<Entry> entries(M message) {
+        return factory.entries(message);
+    }
+
+    @Override
+    public long messageBytesMax(long payloadBytesMax) {
+        return factory.messageBytesMax(payloadBytesMax);
+    }
+}
