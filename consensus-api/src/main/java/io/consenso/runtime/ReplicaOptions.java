@@ -85,6 +85,10 @@ public final class ReplicaOptions {
         return set.snapshotChunkBytes;
     }
 
+    public long snapshotBytesPerSecond() {
+        return set.snapshotBytesPerSecond;
+    }
+
     public long cacheBytes() {
         return set.cacheBytes;
     }
@@ -117,6 +121,7 @@ public final class ReplicaOptions {
         private long trailingEntries = 1_000;
         private long catchUpBytesMax = 2L << 30;
         private int snapshotChunkBytes = 1 << 20;
+        private long snapshotBytesPerSecond = 64L << 20;
         private long cacheBytes = 16L << 20;
         private List<PeerId> preferredLeaders = List.of();
         private int version = 1;
@@ -216,6 +221,15 @@ public final class ReplicaOptions {
         }
 
         /**
+         * Sets how fast this replica sends snapshots to all peers together. A faster transfer delays commands more.
+         * Default: 64 MiB per second.
+         */
+        public Builder snapshotBytesPerSecond(long bytes) {
+            snapshotBytesPerSecond = bytes;
+            return this;
+        }
+
+        /**
          * Sets how many bytes of the entries on disk are also kept in memory. The groups of a node share this limit: if
          * they keep more together, this one keeps only entries that it has not applied yet. Default: 16 MiB.
          */
@@ -270,6 +284,7 @@ public final class ReplicaOptions {
             requirePositive("trailingEntries + 1", trailingEntries + 1);
             requirePositive("catchUpBytesMax", catchUpBytesMax);
             requirePositive("snapshotChunkBytes", snapshotChunkBytes);
+            requirePositive("snapshotBytesPerSecond", snapshotBytesPerSecond);
             requirePositive("cacheBytes", cacheBytes);
             requirePositive("version", version);
             requirePositive("sleepAfter", sleepAfter.toNanos());

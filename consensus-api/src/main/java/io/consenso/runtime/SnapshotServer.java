@@ -32,16 +32,23 @@ final class SnapshotServer {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotServer.class);
     private static final long SERVING_NANOS = Duration.ofSeconds(10).toNanos();
 
+    private static final long DELAY_NANOS_MIN = Duration.ofMillis(1).toNanos();
+    private static final int CHUNKS_PER_SECOND_MIN = 32;
+
     private final String name;
     private final SnapshotStore store;
     private final Host host;
     private final Host.Lane lane;
     private final int chunkBytesMax;
+    private final long bytesPerSecond;
     private final SnapshotTransfer.Sender sender;
     private final Supplier<Progress> progress;
     private final Supplier<? extends Future<?>> newSnapshot;
     private final Map<PeerId, Served> served = new ConcurrentHashMap<>();
     private Future<?> replacing = CompletableFuture.completedFuture(null);
+
+    /** When the limit allows the next chunk. Loop lane only. */
+    private long nextAtNanos;
 
     private record Served(long index, boolean isFetching, long atNanos) {}
 
@@ -53,7 +60,7 @@ final class SnapshotServer {
             SnapshotStore store,
             Host host,
             Host.Lane lane,
-            int chunkBytesMax,
+            ReplicaOptions options,
             SnapshotTransfer.Sender sender,
             Supplier<Progress> progress,
             Supplier<? extends Future<?>> newSnapshot) {
@@ -61,7 +68,10 @@ final class SnapshotServer {
         this.store = store;
         this.host = host;
         this.lane = lane;
-        this.chunkBytesMax = chunkBytesMax;
+        bytesPerSecond = options.snapshotBytesPerSecond();
+        // The peer must receive something before it repeats its requests.
+        chunkBytesMax = (int) Math.min(options.snapshotChunkBytes(), bytesPerSecond / CHUNKS_PER_SECOND_MIN + 1);
+        nextAtNanos = host.nanoTime();
         this.sender = sender;
         this.progress = progress;
         this.newSnapshot = newSnapshot;
@@ -98,7 +108,14 @@ final class SnapshotServer {
     }
 
     void onRequest(PeerId from, SnapshotRequest request) {
-        lane.execute(() -> serve(from, request));
+        long now = host.nanoTime();
+        long delay = Math.max(0, nextAtNanos - now);
+        nextAtNanos = now + delay + Math.min(chunkBytesMax, request.getBytesMax()) * 1_000_000_000L / bytesPerSecond;
+        if (delay < DELAY_NANOS_MIN) {
+            lane.execute(() -> serve(from, request));
+        } else {
+            lane.after(delay, () -> serve(from, request));
+        }
     }
 
     void close() {

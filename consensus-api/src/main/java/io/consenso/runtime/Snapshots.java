@@ -43,7 +43,7 @@ record Snapshots(SnapshotStore store, SnapshotWriter writer, SnapshotServer serv
                         store,
                         host,
                         transferring,
-                        chunkBytesMax,
+                        parts.options(),
                         frames::sendToAnyStorage,
                         events::progress,
                         events::replace),

@@ -878,4 +878,22 @@ class ReplicaSnapshotTest extends ReplicaTest {
             };
         }
     }
+
+    @Test
+    void aSnapshotIsNotSentFasterThanTheLimit() {
+        options.trailingEntries(0).snapshotBytesPerSecond(10_000);
+        PeerId leader = start(3);
+        PeerId late = others(leader).get(0);
+        cluster.crash(late);
+        proposeMany(leader, 50, "x".repeat(1_000));
+        run(100);
+        others(late).forEach(this::checkpoint);
+        long millis = snapshots(leader).latest().orElseThrow().length() / 10;
+        restart(late);
+
+        run(millis * 9 / 10);
+        assertThat(texts(late)).isEmpty();
+        run(millis / 2);
+        assertThat(texts(late)).hasSize(50);
+    }
 }
