@@ -10,13 +10,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * A histogram of durations with four buckets per power of two. One thread records durations, and any thread may read.
  */
 final class Histogram {
-    private static final int BUCKETS = 64 * 4;
+    /** Longer durations count as this one, about 71 minutes. Each replica has a histogram, so it must be small. */
+    private static final long MICROS_MAX = (1L << 32) - 1;
+
+    private static final int BUCKETS = bucket(MICROS_MAX) + 1;
 
     private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
     private final AtomicLong maxMicros = new AtomicLong();
 
     void recordNanos(long nanos) {
-        long micros = Math.max(0, nanos / 1_000);
+        long micros = Math.min(MICROS_MAX, Math.max(0, nanos / 1_000));
         counts.lazySet(bucket(micros), counts.get(bucket(micros)) + 1);
         if (micros > maxMicros.get()) {
             maxMicros.lazySet(micros);

@@ -32,6 +32,6 @@ final class HistogramTest {
         histogram.recordNanos(-1);
         histogram.recordNanos(Long.MAX_VALUE);
         assertThat(histogram.latency().p50Micros()).isZero();
-        assertThat(histogram.latency().maxMicros()).isEqualTo(Long.MAX_VALUE / 1_000);
+        assertThat(histogram.latency().maxMicros()).isEqualTo((1L << 32) - 1);
     }
 }
