@@ -112,7 +112,8 @@ public final class Node implements AutoCloseable {
         }
         // All groups change their leaders at the same time.
         started.forEach(replica -> replica.ifPresent(Replica::resign));
-        started.forEach(replica -> replica.ifPresent(Replica::close));
+        long until = host.nanoTime() + Replica.HAND_OVER_NANOS_MAX;
+        started.forEach(replica -> replica.ifPresent(open -> open.close(until)));
         synchronized (this) {
             replicasClosed = true;
             if (!groups.isEmpty()) {

@@ -374,10 +374,17 @@ public final class Replica implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(parts.host().nanoTime() + HAND_OVER_NANOS_MAX);
+    }
+
+    void close(long handOverUntilNanos) {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        parts.host().await(loop.resign(), HAND_OVER_NANOS_MAX);
+        parts.host()
+                .await(
+                        loop.resign(),
+                        Math.max(0, handOverUntilNanos - parts.host().nanoTime()));
         loop.close();
         apply.close();
         snapshots.close();
