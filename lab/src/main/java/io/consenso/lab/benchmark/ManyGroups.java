@@ -5,26 +5,15 @@ package io.consenso.lab.benchmark;
 import com.sun.management.OperatingSystemMXBean;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.Role;
-import io.consenso.examples.DirectoryTree;
-import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullUnmarked;
@@ -42,14 +31,21 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class ManyGroups implements Callable<Integer> {
-    private static final Duration SLEEP_AFTER = Duration.ofSeconds(3);
+    private static final Duration SLEEP_AFTER = Duration.ofMillis(300);
+
+    /** Groups start in steps of this size. Thousands of elections at the same time would overload a small machine. */
+    private static final int GROUPS_PER_STEP = 500;
+
     private static final Bytes COMMAND = Bytes.of(new byte[128]);
 
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos.")
     private Protocol engine;
 
-    @Option(names = "--groups", defaultValue = "1000", description = "How many groups; 1000 by default.")
+    @Option(names = "--groups", defaultValue = "1000", description = "How many groups write; 1000 by default.")
     private int groups;
+
+    @Option(names = "--idle", defaultValue = "10000", description = "How many are idle at the end; 10000 by default.")
+    private int idle;
 
     @Option(names = "--in-flight", defaultValue = "1024", description = "Writes in flight in all groups together.")
     private int inFlight;
@@ -57,7 +53,7 @@ public final class ManyGroups implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "10", description = "How long each measurement takes.")
     private int seconds;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private List<Node> nodes;
     private final List<Replica> replicas = new ArrayList<>();
 
     public static void main(String[] args) {
@@ -68,30 +64,11 @@ public final class ManyGroups implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path directory = Files.createTempDirectory("consenso-groups");
-        try {
-            startNodes(directory);
+        try (LocalNodes local = new LocalNodes(3)) {
+            nodes = local.all();
             measure();
-        } finally {
-            for (Node node : nodes) {
-                node.close();
-            }
-            DirectoryTree.delete(directory);
         }
         return 0;
-    }
-
-    private void startNodes(Path directory) throws IOException {
-        List<Integer> ports = LocalCluster.freePorts(3);
-        Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
-        for (int port : ports) {
-            addresses.put(
-                    PeerId.of("n" + (addresses.size() + 1)),
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        }
-        for (PeerId id : addresses.keySet()) {
-            nodes.add(Node.start(NettyTransport.bind(id, addresses), RocksStorage.at(directory.resolve(id.value()))));
-        }
     }
 
     private void measure() throws IOException, InterruptedException {
@@ -102,29 +79,36 @@ public final class ManyGroups implements Callable<Integer> {
 
         awaitSleep();
         long heapBefore = heap();
-        long startedAt = System.nanoTime();
         List<Replica> leaders = startGroups(groups);
-        System.out.printf("%,d groups started after %.1f s%n", groups, (System.nanoTime() - startedAt) / 1e9);
         writesPerSecond(leaders);
         long all = writesPerSecond(leaders);
         System.out.printf("%,d groups:  %,8d writes/s, %.2f of one group%n", groups, all, (double) all / one);
 
+        int total = groups + startGroups(idle - groups).size();
         awaitSleep();
         double cpu = cpuShare();
         System.out.printf(
                 "%,d idle groups: %.1f %% of a core on each node, %.1f KiB of heap per replica, %d threads%n",
-                groups,
+                total,
                 100 * cpu / nodes.size(),
-                (heap() - heapBefore) / 1024.0 / groups / nodes.size(),
+                (heap() - heapBefore) / 1024.0 / total / nodes.size(),
                 ManagementFactory.getThreadMXBean().getThreadCount());
     }
 
     private static void awaitSleep() throws InterruptedException {
-        Thread.sleep(SLEEP_AFTER.multipliedBy(4).toMillis());
+        Thread.sleep(SLEEP_AFTER.plusSeconds(5).toMillis());
     }
 
     /** Starts groups and returns their leaders. */
     private List<Replica> startGroups(int count) throws IOException, InterruptedException {
+        List<Replica> leaders = new ArrayList<>();
+        while (leaders.size() < count) {
+            leaders.addAll(startTogether(Math.min(GROUPS_PER_STEP, count - leaders.size())));
+        }
+        return leaders;
+    }
+
+    private List<Replica> startTogether(int count) throws IOException, InterruptedException {
         int first = replicas.size();
         List<PeerId> voters = nodes.stream().map(Node::self).toList();
         for (int group = 0; group < count; group++) {
@@ -139,15 +123,7 @@ public final class ManyGroups implements Callable<Integer> {
                         .start());
             }
         }
-        List<Replica> started = replicas.subList(first, replicas.size());
-        List<Replica> leaders = List.of();
-        while (leaders.size() < count) {
-            Thread.sleep(100);
-            leaders = started.stream()
-                    .filter(replica -> replica.status().role() == Role.LEADER)
-                    .toList();
-        }
-        return leaders;
+        return LocalNodes.awaitLeaders(replicas.subList(first, replicas.size()), count);
     }
 
     private long writesPerSecond(List<Replica> leaders) throws InterruptedException {

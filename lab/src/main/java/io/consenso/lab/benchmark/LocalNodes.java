@@ -1,0 +1,63 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.benchmark;
+
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.examples.DirectoryTree;
+import io.consenso.examples.LocalCluster;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Nodes with real sockets and disks in this process. Their data is deleted at the end. */
+final class LocalNodes implements AutoCloseable {
+    private final Path directory = Files.createTempDirectory("consenso-nodes");
+    private final List<Node> nodes = new ArrayList<>();
+
+    LocalNodes(int count) throws IOException {
+        Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
+        for (int port : LocalCluster.freePorts(count)) {
+            addresses.put(
+                    PeerId.of("n" + (addresses.size() + 1)),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        }
+        for (PeerId id : addresses.keySet()) {
+            nodes.add(Node.start(NettyTransport.bind(id, addresses), RocksStorage.at(directory.resolve(id.value()))));
+        }
+    }
+
+    List<Node> all() {
+        return nodes;
+    }
+
+    /** Waits until this number of the replicas lead, and returns them. */
+    static List<Replica> awaitLeaders(List<Replica> replicas, int count) throws InterruptedException {
+        List<Replica> leaders = List.of();
+        while (leaders.size() < count) {
+            Thread.sleep(100);
+            leaders = replicas.stream()
+                    .filter(replica -> replica.status().role() == Role.LEADER)
+                    .toList();
+        }
+        return leaders;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Node node : nodes) {
+            node.close();
+        }
+        DirectoryTree.delete(directory);
+    }
+}
