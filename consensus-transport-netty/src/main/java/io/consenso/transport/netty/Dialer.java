@@ -29,6 +29,9 @@ final class Dialer {
     /** The other peer connects if the first one has not tried for this number of the longest pauses. */
     private static final int SILENT_PAUSES = 8;
 
+    /** Attempts pause if nothing was sent to the peer for this number of the longest pauses. It may have been removed. */
+    private static final int UNUSED_PAUSES = 240;
+
     private final Endpoint endpoint;
     private final Link link;
     private final Resolver resolver;
@@ -100,6 +103,7 @@ final class Dialer {
     /** Sets the address for all further attempts. An existing connection stays open. Thread-safe. */
     void moveTo(InetSocketAddress newAddress) {
         wanted = newAddress;
+        link.onNeed();
     }
 
     /** Starts the first attempt at once, and the periodic check. */
@@ -115,7 +119,8 @@ final class Dialer {
         if (!address.equals(wanted)) {
             forgetAddress();
         }
-        if (isInUse(channel) || !link.isSilent(silenceNanosMin)) {
+        long unusedNanosMax = UNUSED_PAUSES * endpoint.options().reconnectMax().toNanos();
+        if (isInUse(channel) || !link.isSilent(silenceNanosMin) || link.isUnused(unusedNanosMax)) {
             return;
         }
         if (link.hasBeenUp()) {

@@ -18,6 +18,7 @@ final class Link {
     private volatile @Nullable Connection current;
     private volatile boolean hasBeenUp;
     private volatile long contactNanos = System.nanoTime();
+    private volatile long neededNanos = System.nanoTime();
 
     Link(PeerId peer, Receivers receivers) {
         this.peer = peer;
@@ -49,6 +50,16 @@ final class Link {
             receivers.disconnected(peer);
         }
         return true;
+    }
+
+    /** Records that this process needs a connection and has none. */
+    void onNeed() {
+        neededNanos = System.nanoTime();
+    }
+
+    /** Returns whether this process has not needed a connection for this time, and has had none. */
+    boolean isUnused(long nanos) {
+        return System.nanoTime() - neededNanos >= nanos && isSilent(nanos);
     }
 
     /** Records that the peer has connected, even if it is refused. */

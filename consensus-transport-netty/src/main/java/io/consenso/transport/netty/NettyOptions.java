@@ -163,8 +163,9 @@ public final class NettyOptions {
 
         /**
          * Sets the shortest and the longest pause between two attempts to connect. Of two peers, the one with the
-         * smaller id connects. If it does not try for 8 times the longest pause, the other one connects. Defaults: 50
-         * ms and 250 ms.
+         * smaller id connects. If it does not try for 8 times the longest pause, the other one connects. If nothing
+         * was sent to a peer for 240 times the longest pause, attempts end until the next frame. Defaults: 50 ms and
+         * 250 ms.
          */
         public Builder reconnect(Duration min, Duration max) {
             reconnectMin = min;

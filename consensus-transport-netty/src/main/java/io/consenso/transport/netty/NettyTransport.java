@@ -177,6 +177,9 @@ public final class NettyTransport implements Transport {
             Connection connection = link == null ? null : link.connection();
             if (connection == null) {
                 endpoint.counters().dropped();
+                if (link != null) {
+                    link.onNeed();
+                }
             } else {
                 connection.send(endpoint.receivers().header(group), frame);
             }

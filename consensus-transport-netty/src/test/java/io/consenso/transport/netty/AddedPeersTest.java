@@ -71,6 +71,22 @@ class AddedPeersTest {
     }
 
     @Test
+    void aPeerIsNotDialedWhileNothingIsSentToIt() throws Exception {
+        Duration pause = Duration.ofMillis(1);
+        NettyTransport a = cluster.start(
+                A, options -> options.toBuilder().reconnect(pause, pause).build());
+        Thread.sleep(1_000);
+        cluster.startAlone(B, AddedPeersTest::quick);
+        Thread.sleep(200);
+        assertThat(a.isConnected(B)).isFalse();
+
+        Await.sure("a connects again", () -> {
+            a.send("g", B, Frame.of(MARK));
+            return a.isConnected(B);
+        });
+    }
+
+    @Test
     void aNewAddressEndsAnAttemptAtTheOldOne() throws IOException {
         InetSocketAddress old = cluster.address(B);
         try (ServerSocket silent = new ServerSocket(old.getPort(), 5, old.getAddress())) {
