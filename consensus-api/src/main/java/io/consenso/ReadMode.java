@@ -16,6 +16,13 @@ public final class ReadMode {
     public static final ReadMode LINEARIZABLE = notOlderThan(Duration.ZERO);
 
     /**
+     * Like {@link #LINEARIZABLE}, but needs no messages on a leader that holds a lease. The query can miss commands if
+     * the clocks drift more than the engine's option {@code leaseReads} allows. Without that option, and on other
+     * replicas, it is an ordinary linearizable query.
+     */
+    public static final ReadMode LEASE = new ReadMode(0, Optional.of(Duration.ZERO), true);
+
+    /**
      * The query reads the current state of this replica, without any messages. The state may be arbitrarily old. Works
      * without a quorum.
      */
@@ -23,10 +30,12 @@ public final class ReadMode {
 
     private final long indexMin;
     private final Optional<Duration> ageMax;
+    private final boolean trustsLease;
 
-    private ReadMode(long indexMin, Optional<Duration> ageMax) {
+    private ReadMode(long indexMin, Optional<Duration> ageMax, boolean trustsLease) {
         this.indexMin = indexMin;
         this.ageMax = ageMax;
+        this.trustsLease = trustsLease;
     }
 
     /**
@@ -35,7 +44,7 @@ public final class ReadMode {
      * first replica reported after the last command.
      */
     public static ReadMode atLeast(long index) {
-        return new ReadMode(index, Optional.empty());
+        return new ReadMode(index, Optional.empty(), false);
     }
 
     /**
@@ -47,7 +56,7 @@ public final class ReadMode {
         if (age.isNegative()) {
             throw new IllegalArgumentException("the age must not be negative: " + age);
         }
-        return new ReadMode(0, Optional.of(age));
+        return new ReadMode(0, Optional.of(age), false);
     }
 
     /** Returns the index of the last log entry that the query must see. */
@@ -60,18 +69,28 @@ public final class ReadMode {
         return ageMax;
     }
 
+    /** Returns whether a lease of the leader may replace the round trip to a quorum. */
+    public boolean trustsLease() {
+        return trustsLease;
+    }
+
     @Override
     public boolean equals(Object other) {
-        return other instanceof ReadMode mode && indexMin == mode.indexMin && ageMax.equals(mode.ageMax);
+        return other instanceof ReadMode mode
+                && indexMin == mode.indexMin
+                && ageMax.equals(mode.ageMax)
+                && trustsLease == mode.trustsLease;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(indexMin, ageMax);
+        return Objects.hash(indexMin, ageMax, trustsLease);
     }
 
     @Override
     public String toString() {
-        return ageMax.map(age -> "not older than " + age).orElse("at least index " + indexMin);
+        return trustsLease
+                ? "lease"
+                : ageMax.map(age -> "not older than " + age).orElse("at least index " + indexMin);
     }
 }

@@ -47,6 +47,11 @@ public interface Engine<M> {
      */
     void read(long readId);
 
+    /** Does the same as {@link #read}, but a leader with a valid lease may grant the read without messages. */
+    default void readByLease(long readId) {
+        read(readId);
+    }
+
     /**
      * Reports that a peer has lost its storage and restarts with an empty one. The engine must discard everything that
      * the peer has promised or acknowledged. No messages that the peer sent before will arrive.

@@ -56,14 +56,23 @@ final class Reads {
     private long sweepAtNanos = Long.MIN_VALUE;
 
     /** A query and the future for its reply. */
-    record Read(Bytes query, CompletableFuture<Bytes> future, long deadlineNanos) {
+    record Read(Bytes query, boolean trustsLease, CompletableFuture<Bytes> future, long deadlineNanos) {
         boolean isLate(long nowNanos) {
             return deadlineNanos - nowNanos <= 0;
         }
     }
 
     /** The queries that were first requested with this id. */
-    private record Batch(long id, long askedAtNanos, List<Read> reads) {}
+    private record Batch(long id, long askedAtNanos, List<Read> reads) {
+        boolean trustsLease() {
+            for (Read read : reads) {
+                if (!read.trustsLease()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
 
     /** The state at this index contains every command whose future had completed before the given time. */
     private record Granted(long index, long askedAtNanos) {}
@@ -169,7 +178,12 @@ final class Reads {
         }
         isRefused = false;
         askedAtNanos = nowNanos;
-        engine.read(nextId++);
+        // The grant also covers the earlier requests.
+        if (asked.stream().allMatch(Batch::trustsLease)) {
+            engine.readByLease(nextId++);
+        } else {
+            engine.read(nextId++);
+        }
     }
 
     private boolean isDue(long sinceAskedNanos) {
@@ -185,7 +199,9 @@ final class Reads {
         while (!asked.isEmpty() && asked.element().id() <= grant.readId()) {
             Batch batch = asked.remove();
             granted.addAll(batch.reads());
-            newest = Optional.of(new Granted(grant.atIndex(), batch.askedAtNanos()));
+            if (!batch.trustsLease()) {
+                newest = Optional.of(new Granted(grant.atIndex(), batch.askedAtNanos()));
+            }
         }
         return granted;
     }

@@ -202,7 +202,7 @@ public final class Replica implements AutoCloseable {
             return future;
         }
         long now = parts.host().nanoTime();
-        Reads.Read read = new Reads.Read(query, future, deadline(now));
+        Reads.Read read = new Reads.Read(query, mode.trustsLease(), future, deadline(now));
         try {
             OptionalLong index = requests.reads().knownIndex(mode, now);
             if (index.isPresent()) {

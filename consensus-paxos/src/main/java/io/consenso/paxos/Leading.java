@@ -513,6 +513,10 @@ final class Leading extends Phase {
         reads.add(readId);
     }
 
+    void readByLease(long readId) {
+        reads.addByLease(readId);
+    }
+
     @Override
     void onReadIndexRequest(PeerId from, Message.ReadIndexRequest request) {
         reads.add(from, request.request());

@@ -145,6 +145,15 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
+    public void readByLease(long readId) {
+        if (!node.options().quorumReads() && proposer.phase() instanceof Leading leading) {
+            leading.readByLease(readId);
+        } else {
+            read(readId);
+        }
+    }
+
+    @Override
     public void transferLeadership(PeerId to) {
         if (proposer.phase() instanceof Leading leading) {
             leading.handOver().transferTo(to);

@@ -164,7 +164,7 @@ public final class PaxosOptions {
         }
 
         /**
-         * Lets the leader answer linearizable queries without messages while it holds a lease. The lease lasts for one
+         * Lets the leader answer {@code ReadMode.LEASE} without messages while it has a lease. The lease lasts for one
          * election timeout, less the drift. Then reads are only correct if the monotonic clocks of any two members differ
          * in speed by at most {@code clockDriftMax}, for example 0.01 for 1 %, and if no clock stops while its machine is
          * suspended. After a crash of the leader, the next one is elected an election timeout later at the earliest. All

@@ -42,9 +42,9 @@ class LeaseScenarioTest extends LeaseContract<Message> {
                 .get(0)
                 .round();
         harness.passTime(T / 2).receive(N2, new Message.HeartbeatReply(harness.ballot(), round, 0, 0));
-        harness.passTime(T * 4 / 10 - 1).engine().read(1);
+        harness.passTime(T * 4 / 10 - 1).engine().readByLease(1);
         assertThat(harness.poll().progress().reads()).containsExactly(new ReadGrant(1, 0));
-        harness.passTime(1).engine().read(2);
+        harness.passTime(1).engine().readByLease(2);
         assertThat(harness.poll().progress().reads()).isEmpty();
         assertThat(harness.poll().progress().role()).isEqualTo(Role.LEADER);
     }

@@ -207,6 +207,10 @@ final class Leader extends RaftRole {
         reads.add(readId);
     }
 
+    void readByLease(long readId) {
+        reads.addByLease(readId);
+    }
+
     @Override
     void onReadIndexRequest(PeerId from, Message.ReadIndexRequest request) {
         reads.add(from, request.request());

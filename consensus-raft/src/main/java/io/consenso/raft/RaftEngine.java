@@ -203,6 +203,15 @@ final class RaftEngine implements Engine<Message> {
     }
 
     @Override
+    public void readByLease(long readId) {
+        if (role instanceof Leader leader) {
+            leader.readByLease(readId);
+        } else {
+            read(readId);
+        }
+    }
+
+    @Override
     public void forgotten(PeerId peer) {
         role.forgotten(peer);
     }

@@ -54,19 +54,12 @@ public abstract class LeaseContract<M> {
     }
 
     @Test
-    void aFollowerNeedsOneRoundTripToTheLeader() {
-        cluster.n(3).read();
-        deliverOnlyMessage(cluster.n(3), leader);
-        deliverOnlyMessage(leader, cluster.n(3));
-        assertThat(cluster.n(3).granted()).hasSize(1);
-    }
+    void aLinearizableReadDoesNotTrustTheLease() {
+        leader.input(engine -> engine.read(1));
+        assertThat(leader.granted()).isEmpty();
 
-    private void deliverOnlyMessage(EngineReplica<M> from, EngineReplica<M> to) {
-        assertThat(cluster.network()).hasSize(1);
-        Envelope<M> only = cluster.network().get(0);
-        assertThat(only.from()).isEqualTo(from.id());
-        assertThat(only.to()).isEqualTo(to.id());
-        cluster.deliver(only);
+        cluster.settle();
+        assertThat(leader.granted()).hasSize(1);
     }
 
     /** Without leases, the followers would elect a new leader within a fraction of the election timeout. */

@@ -40,6 +40,7 @@ public final class ReadLease {
 
     /** Records that a new round is sent now. */
     void sent(long round) {
+        removeExpired();
         rounds.add(new Sent(round, clock.getAsLong()));
     }
 
@@ -50,10 +51,14 @@ public final class ReadLease {
 
     /** Returns whether the lease is valid at the time of the last tick. */
     boolean isValid() {
+        removeExpired();
+        return !rounds.isEmpty() && rounds.element().round() <= confirmed;
+    }
+
+    private void removeExpired() {
         while (!rounds.isEmpty() && clock.getAsLong() - rounds.element().atNanos() >= durationNanos) {
             rounds.remove();
         }
-        return !rounds.isEmpty() && rounds.element().round() <= confirmed;
     }
 
     /**

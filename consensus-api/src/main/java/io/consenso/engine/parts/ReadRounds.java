@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
  * Confirms a leader's linearizable reads with heartbeats (Raft dissertation, section 6.4). The leader serves a read at
  * its current read index after a majority has answered a heartbeat that was sent after the read arrived. Heartbeat
  * rounds are numbered within a leadership. A confirmed round also confirms all earlier ones. All reads that are waiting
- * when a round starts share that round. While the leader has a valid {@link ReadLease}, reads need no round.
+ * when a round starts share that round. While the leader has a valid {@link ReadLease}, reads that trust it need
+ * no round.
  */
 public final class ReadRounds {
     /** A new round may start before the previous one is confirmed. The limit makes reads share rounds under load. */
@@ -31,8 +32,9 @@ public final class ReadRounds {
      *
      * @param from the peer that forwarded the read; empty for a read on this replica
      * @param id the number of the peer's request, or the id of the read
+     * @param trustsLease whether a valid lease is sufficient
      */
-    public record Reader(Optional<PeerId> from, long id) {}
+    public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {}
 
     /** Receives the result of each read. */
     public interface Answers {
@@ -76,23 +78,28 @@ public final class ReadRounds {
 
     /** Adds a read on this replica to the next round. */
     public void add(long readId) {
-        waiting.add(new Reader(Optional.empty(), readId));
+        waiting.add(new Reader(Optional.empty(), readId, false));
+    }
+
+    /** Adds a read on this replica that needs a round only if the lease is not valid. */
+    public void addByLease(long readId) {
+        waiting.add(new Reader(Optional.empty(), readId, true));
     }
 
     /** Adds a read that a peer has forwarded to the next round. */
     public void add(PeerId from, long request) {
-        waiting.add(new Reader(Optional.of(from), request));
+        waiting.add(new Reader(Optional.of(from), request, false));
     }
 
     /**
      * Starts a round for all waiting reads, unless too many rounds are open. Returns whether a round was started, so
-     * that the caller must send heartbeats. If the lease is valid, grants the reads instead.
+     * that the caller must send heartbeats. If the lease is valid and all reads trust it, grants them instead.
      */
     public boolean open() {
         if (waiting.isEmpty()) {
             return false;
         }
-        if (lease.isValid()) {
+        if (lease.isValid() && waiting.stream().allMatch(Reader::trustsLease)) {
             long index = readIndex.getAsLong();
             waiting.forEach(reader -> answers.grant(reader, index));
             waiting.clear();

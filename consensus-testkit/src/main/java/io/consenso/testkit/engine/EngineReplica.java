@@ -264,7 +264,7 @@ public final class EngineReplica<M> {
     /** Requests a read and returns its id. */
     public long read() {
         long readId = cluster.nextId();
-        input(e -> e.read(readId));
+        input(e -> e.readByLease(readId));
         return readId;
     }
 

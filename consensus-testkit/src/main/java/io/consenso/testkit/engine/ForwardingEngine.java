@@ -62,6 +62,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     }
 
     @Override
+    public void readByLease(long readId) {
+        inner().readByLease(readId);
+    }
+
+    @Override
     public void forgotten(PeerId peer) {
         inner().forgotten(peer);
     }

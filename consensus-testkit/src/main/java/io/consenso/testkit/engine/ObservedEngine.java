@@ -51,6 +51,12 @@ final class ObservedEngine<M> extends ForwardingEngine<M> {
     }
 
     @Override
+    public void readByLease(long readId) {
+        observer().readAsked(self, readId);
+        super.readByLease(readId);
+    }
+
+    @Override
     public void forgotten(PeerId peer) {
         observer().forgotten(self, peer);
         super.forgotten(peer);

@@ -181,7 +181,7 @@ final class Client {
         @Override
         public CompletableFuture<Bytes> apply(Replica replica) {
             return request.isQuery()
-                    ? replica.query(request.payload(), ReadMode.LINEARIZABLE)
+                    ? replica.query(request.payload(), operation % 4 == 0 ? ReadMode.LINEARIZABLE : ReadMode.LEASE)
                     : replica.propose(Tagged.command(operation, request.payload()));
         }
     }

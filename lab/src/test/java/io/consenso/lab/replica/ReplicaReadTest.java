@@ -10,6 +10,11 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.examples.Protocol;
+import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
+import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import java.time.Duration;
@@ -405,5 +410,28 @@ class ReplicaReadTest extends ReplicaTest {
 
     private void assertNothingStale() {
         assertThat(stale).isEmpty();
+    }
+
+    @Test
+    void onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum() {
+        prepare(
+                3,
+                1,
+                protocol == Protocol.RAFT
+                        ? Raft.engine(RaftOptions.builder().leaseReads(0.01).build())
+                        : Paxos.engine(PaxosOptions.builder().leaseReads(0.01).build()));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        run(500);
+        deafen(leader);
+
+        var leased = cluster.query(leader, Bytes.EMPTY, ReadMode.LEASE);
+        run(10);
+        var strict = ask(leader);
+        run(10);
+        var unused = cluster.query(leader, Bytes.EMPTY, ReadMode.LEASE);
+        run(10);
+
+        assertThat(leased).isCompleted();
+        assertThat(strict).isNotDone();
     }
 }
