@@ -95,6 +95,24 @@ public abstract sealed class ConsensusException extends RuntimeException {
         }
     }
 
+    /**
+     * The disk of this replica, or those of too many voters, are nearly full. The command was not applied. Retry on
+     * another replica, or when space is free again.
+     */
+    public static final class NoSpace extends ConsensusException {
+        private static final long serialVersionUID = 1L;
+
+        /** Creates the exception. The message says which disks are full. */
+        public NoSpace(String message) {
+            super(message);
+        }
+
+        @Override
+        public boolean mayBeApplied() {
+            return false;
+        }
+    }
+
     /** The command is larger than the replica accepts. It was not applied, and a retry fails again. */
     public static final class TooLarge extends ConsensusException {
         private static final long serialVersionUID = 1L;

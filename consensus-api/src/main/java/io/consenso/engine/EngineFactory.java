@@ -92,6 +92,14 @@ public interface EngineFactory<M> {
     List<Entry> entries(M message);
 
     /**
+     * Returns the entries that {@link #entries} leaves out because the receiver has requested them. The runtime drops
+     * these messages only while the disk is full. By default, none.
+     */
+    default List<Entry> requestedEntries(M message) {
+        return List.of();
+    }
+
+    /**
      * Returns the maximum length of a message in bytes, if no entry has a payload longer than {@code payloadBytesMax}.
      */
     long messageBytesMax(long payloadBytesMax);

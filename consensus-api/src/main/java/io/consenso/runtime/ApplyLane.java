@@ -68,6 +68,8 @@ final class ApplyLane {
     /** Whether the last task was short. */
     private volatile boolean isQuick = true;
 
+    private volatile long busySinceNanos = Long.MAX_VALUE;
+
     private long timerAtNanos = Long.MAX_VALUE;
     private volatile boolean closing;
     private volatile boolean stopped;
@@ -144,6 +146,11 @@ final class ApplyLane {
     /** Returns how long it took to apply each entry. Any thread. */
     Status.Latency latency() {
         return latency.latency();
+    }
+
+    /** Returns whether the task in progress began before this time. Any thread. */
+    boolean isBusySince(long nanos) {
+        return busySinceNanos < nanos;
     }
 
     /** Applies all entries up to this index. Loop lane. */
@@ -325,7 +332,9 @@ final class ApplyLane {
     private void submit(Runnable task) {
         Runnable timed = () -> {
             long start = host.nanoTime();
+            busySinceNanos = start;
             task.run();
+            busySinceNanos = Long.MAX_VALUE;
             isQuick = host.nanoTime() - start < QUICK_NANOS;
         };
         if (isQuick) {

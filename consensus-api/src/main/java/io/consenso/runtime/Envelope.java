@@ -19,15 +19,26 @@ import java.util.List;
  * @param storageId the sender's {@link io.consenso.spi.Storage#storageId()}
  * @param addressee the receiver's storage id, as known to the sender, or {@link #ANY_STORAGE}
  * @param version the version that the sender supports
+ * @param disks the state of the disks, in frames of the engine
  * @param content a slice of the frame
  */
-record Envelope(Kind kind, long storageId, long addressee, Version version, Bytes content) {
+record Envelope(Kind kind, long storageId, long addressee, Version version, Disks disks, Bytes content) {
     /** The frame may be processed with any storage of the receiver. */
     static final long ANY_STORAGE = 0;
 
-    private static final int IDS_END = 1 + 2 * Long.BYTES;
-    private static final int LENGTH = IDS_END + Short.BYTES + Integer.BYTES;
+    private static final int LENGTH = 40;
     private static final Kind[] KINDS = Kind.values();
+
+    /**
+     * What the sender knows about the disks.
+     *
+     * @param ownCount its durable {@linkplain WriteCounts write count}
+     * @param seenCount the highest write count that it has seen of the receiver's storage
+     * @param space the flags of {@link DiskSpace}
+     */
+    record Disks(long ownCount, long seenCount, byte space) {
+        static final Disks UNKNOWN = new Disks(0, 0, (byte) 0);
+    }
 
     /** The type of the content. */
     enum Kind {
@@ -54,7 +65,9 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Byte
         /** The sender sleeps. This is the reply to SLEEP. */
         ASLEEP(11),
         /** The sender has woken up and needs the leader. */
-        WAKE(12);
+        WAKE(12),
+        /** The receiver is not a member any more. This is the reply to its WAKE. */
+        REMOVED(13);
 
         private final byte code;
 
@@ -73,13 +86,16 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Byte
     }
 
     /** Returns the prefix for frames of one kind between two storages. */
-    static Bytes prefix(Kind kind, long storageId, long addressee, Version version) {
+    static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks) {
         return Bytes.wrap(ByteBuffer.allocate(LENGTH)
                 .put(kind.code)
                 .putLong(storageId)
                 .putLong(addressee)
                 .putShort((short) version.library())
                 .putInt(version.application())
+                .putLong(disks.ownCount())
+                .putLong(disks.seenCount())
+                .put(disks.space())
                 .array());
     }
 
@@ -95,20 +111,17 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Byte
         return new Frame(parts);
     }
 
-    private static Version version(Bytes frame) {
-        ByteBuffer fields = frame.slice(IDS_END, LENGTH).asByteBuffer();
-        return new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt());
-    }
-
     static Envelope parse(Bytes frame) throws MalformedFrameException {
         if (frame.length() < LENGTH) {
             throw new MalformedFrameException("the frame is too short: " + frame.length() + " bytes");
         }
+        ByteBuffer fields = frame.asByteBuffer();
         return new Envelope(
-                Kind.of(frame.get(0)),
-                frame.slice(1, 1 + Long.BYTES).toLong(),
-                frame.slice(1 + Long.BYTES, IDS_END).toLong(),
-                version(frame),
+                Kind.of(fields.get()),
+                fields.getLong(),
+                fields.getLong(),
+                new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt()),
+                new Disks(fields.getLong(), fields.getLong(), fields.get()),
                 frame.slice(LENGTH));
     }
 }

@@ -27,12 +27,20 @@ final class FrameSender {
         this.stored = stored;
     }
 
-    /** Prepares messages of the engine for sending. Loop lane. */
-    <M> List<Prepared> prepare(List<Ready.Send<M>> messages, EngineFactory.Codec<M> codec) {
+    /**
+     * Prepares messages of the engine for sending. Loop lane.
+     *
+     * @param writeCount the write count that is durable when they are sent
+     */
+    <M> List<Prepared> prepare(
+            List<Ready.Send<M>> messages, EngineFactory.Codec<M> codec, long writeCount, byte space) {
         List<Prepared> prepared = new ArrayList<>(messages.size());
         for (Ready.Send<M> send : messages) {
             M message = send.message();
-            Bytes prefix = prefix(Envelope.Kind.ENGINE, stored.engineAddressOf(send.to()));
+            long addressee = stored.engineAddressOf(send.to());
+            Envelope.Disks disks =
+                    new Envelope.Disks(writeCount, stored.counts().seen(send.to(), addressee), space);
+            Bytes prefix = Envelope.prefix(Envelope.Kind.ENGINE, stored.storageId(), addressee, parts.version(), disks);
             prepared.add(new Prepared(send.to(), prefix, () -> codec.encode(message)));
         }
         return prepared;
@@ -66,7 +74,7 @@ final class FrameSender {
     }
 
     private Bytes prefix(Envelope.Kind kind, long addressee) {
-        return Envelope.prefix(kind, stored.storageId(), addressee, parts.version());
+        return Envelope.prefix(kind, stored.storageId(), addressee, parts.version(), Envelope.Disks.UNKNOWN);
     }
 
     private void send(PeerId to, Bytes prefix, Frame content) {

@@ -4,8 +4,10 @@ package io.consenso.runtime;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.LogEnd;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Frame;
 import java.time.Duration;
@@ -84,6 +86,9 @@ final class GroupFormation {
     private long retryAtNanos;
     private long retryDelayNanos;
     private boolean isComplete;
+
+    /** The index of committed members that do not contain this replica, according to a peer. */
+    private volatile long removedAt;
 
     /**
      * Starts to form the group, unless the storage already belongs to a member.
@@ -333,7 +338,7 @@ final class GroupFormation {
             // An invitation also counts if its sender has a new storage.
             case HELLO -> !isMember() || !refuses(from, storageId);
             case HELLO_CONFIRMED -> !refuses(from, storageId);
-            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE ->
+            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED ->
                 isMember() && isKnown && !refuses(from, storageId);
         };
     }
@@ -547,5 +552,27 @@ final class GroupFormation {
             onReplaced.accept(from);
         }
         toConfirm.put(from, 0L);
+    }
+
+    /** Tells a learner or a witness that it has missed its removal. A voter learns it from the engine. */
+    void tellIfRemoved(PeerId peer, Progress progress) {
+        Membership members = progress.membership();
+        if (!members.contains(peer) && members.index() <= progress.commitIndex()) {
+            LogEnd end = LogEnd.newBuilder().setIndex(members.index()).build();
+            frames.send(peer, Envelope.Kind.REMOVED, Frame.of(Headers.encode(end)));
+        }
+    }
+
+    void onRemoved(PeerId from, long membershipIndex) {
+        if (membershipIndex > Math.max(removedAt, stored.membershipIndex())) {
+            removedAt = membershipIndex;
+            LOG.info(
+                    "{}: was removed from the group, according to {}; this replica can be stopped", parts.name(), from);
+        }
+    }
+
+    /** Returns whether newer members than these are known not to contain this replica. Any thread. */
+    boolean isRemovedAfter(Membership members) {
+        return removedAt > members.index();
     }
 }

@@ -22,6 +22,7 @@ final class LeadershipTransfer {
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Replica.Parts parts;
+    private final DiskSpace space;
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
     // Guarded by this.
@@ -48,8 +49,9 @@ final class LeadershipTransfer {
         }
     }
 
-    LeadershipTransfer(Replica.Parts parts) {
+    LeadershipTransfer(Replica.Parts parts, DiskSpace space) {
         this.parts = parts;
+        this.space = space;
         preferenceAt = parts.host().nanoTime() + PREFERENCE_NANOS;
     }
 
@@ -103,7 +105,10 @@ final class LeadershipTransfer {
         List<PeerId> order = parts.options().preferredLeaders();
         int better = order.contains(parts.self()) ? order.indexOf(parts.self()) : order.size();
         if (better > 0) {
-            engine.transferLeadership(order.get(preferencesTried++ % better));
+            PeerId preferred = order.get(preferencesTried++ % better);
+            if (!space.isLow(preferred)) {
+                engine.transferLeadership(preferred);
+            }
         }
     }
 

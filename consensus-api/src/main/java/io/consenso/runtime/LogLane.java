@@ -9,6 +9,7 @@ import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Storage.GroupBatch;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,13 @@ final class LogLane {
     /** After a slow write, many groups may wait with large batches. A storage needs memory for a whole write. */
     private static final long WRITE_BYTES_MAX = 64L << 20;
 
+    /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
+    private static final long GRACE_BYTES = 4L << 20;
+
+    private static final int GRACE_WRITES = 32;
+    private static final long SPACE_CHECK_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long NOT_WRITING = Long.MAX_VALUE;
+
     private final Storage storage;
     private final Host host;
     private Host.Lane lane;
@@ -29,8 +37,20 @@ final class LogLane {
 
     private List<Write> waiting = new ArrayList<>();
     private Optional<Throwable> failure = Optional.empty();
+    private volatile boolean isLow;
+    private volatile long graceBytes = GRACE_BYTES;
+    private volatile long writingSinceNanos = NOT_WRITING;
+    private boolean isCheckDue;
 
-    private record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {}
+    private record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
+        long bytes() {
+            long bytes = 0;
+            for (Entry entry : batch.batch().entries()) {
+                bytes += entry.size();
+            }
+            return bytes;
+        }
+    }
 
     LogLane(Storage storage, Host host) {
         this.storage = storage;
@@ -48,6 +68,10 @@ final class LogLane {
             before = lane;
             lane = host.lane("consenso-log");
             lane.execute(before::close);
+            if (isLow) {
+                // The timer ends with the old lane.
+                lane.execute(this::checkSpaceAgain);
+            }
         }
         before.close();
     }
@@ -96,6 +120,39 @@ final class LogLane {
         return latency.latency();
     }
 
+    /** Returns whether the storage has too little free space. */
+    boolean isLow() {
+        return isLow;
+    }
+
+    /** Returns whether no more commands may be written, because the storage has too little free space. */
+    boolean isFull() {
+        return graceBytes <= 0;
+    }
+
+    /** Returns whether the write in progress began before this time. */
+    boolean isWritingSince(long nanos) {
+        return writingSinceNanos < nanos;
+    }
+
+    private void checkSpace() {
+        isLow = !storage.hasSpace();
+        if (!isLow) {
+            graceBytes = GRACE_BYTES;
+            isCheckDue = false;
+        } else if (!isCheckDue) {
+            isCheckDue = true;
+            synchronized (this) {
+                lane.after(SPACE_CHECK_NANOS, this::checkSpaceAgain);
+            }
+        }
+    }
+
+    private void checkSpaceAgain() {
+        isCheckDue = false;
+        checkSpace();
+    }
+
     private void writeWaiting() {
         List<Write> writes;
         synchronized (this) {
@@ -115,9 +172,7 @@ final class LogLane {
         long bytes = 0;
         int to = from;
         while (to < writes.size() && bytes < WRITE_BYTES_MAX) {
-            for (Entry entry : writes.get(to).batch().batch().entries()) {
-                bytes += entry.size();
-            }
+            bytes += writes.get(to).bytes();
             to++;
         }
         return to;
@@ -151,7 +206,15 @@ final class LogLane {
 
     private void write(List<GroupBatch> batches, boolean synced, List<Write> writes) throws IOException {
         long start = host.nanoTime();
+        writingSinceNanos = start;
         storage.write(batches);
+        writingSinceNanos = NOT_WRITING;
+        if (isLow) {
+            graceBytes -= Math.max(
+                    GRACE_BYTES / GRACE_WRITES,
+                    writes.stream().mapToLong(Write::bytes).sum());
+        }
+        checkSpace();
         if (synced) {
             latency.recordNanos(host.nanoTime() - start);
         }

@@ -5,6 +5,7 @@ package io.consenso.runtime;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
+import io.consenso.Health;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -55,6 +56,9 @@ public final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
+
+    /** A write or a call of the state machine hangs if it takes longer. */
+    private static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** A leader that stops waits at most this long until another replica leads. */
     static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
@@ -162,6 +166,9 @@ public final class Replica implements AutoCloseable {
             return future;
         }
         try {
+            loop.spaceRefusal().ifPresent(reason -> {
+                throw new ConsensusException.NoSpace(reason);
+            });
             requests.propose(command, future, deadline());
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
@@ -365,6 +372,29 @@ public final class Replica implements AutoCloseable {
                 log.latency(),
                 apply.latency(),
                 loop.fault());
+    }
+
+    /** Returns whether this replica is live and ready. Never waits for the disk or the state machine. */
+    public Health health() {
+        Optional<String> end =
+                closed.get() ? Optional.of("closed") : loop.fault().map(cause -> "halted: " + cause);
+        return new Health(end.isEmpty(), end.or(this::problem));
+    }
+
+    private Optional<String> problem() {
+        long longAgo = parts.host().nanoTime() - HANGING_NANOS;
+        if (parts.node().log().isWritingSince(longAgo)) {
+            return Optional.of("the disk hangs");
+        } else if (apply.isBusySince(longAgo)) {
+            return Optional.of("the state machine or a callback hangs");
+        } else if (!loop.isMember()) {
+            return Optional.of("not a member of the group");
+        } else if (loop.progress().leader().isEmpty()) {
+            return Optional.of("no leader is known");
+        } else if (parts.node().log().isFull()) {
+            return Optional.of("the disk is nearly full");
+        }
+        return loop.progress().fetch().map(fetch -> "fetches a snapshot from " + fetch.from());
     }
 
     /**

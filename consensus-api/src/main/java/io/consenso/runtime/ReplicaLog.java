@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
@@ -19,11 +20,15 @@ final class ReplicaLog {
     private final LogTail tail;
     private int writesInFlight;
     private long diskMovedAtNanos;
+    private long writeCount;
+    private long durableCount;
 
     ReplicaLog(Replica.Parts parts, StoredState stored, LogTail tail) {
         this.parts = parts;
         this.stored = stored;
         this.tail = tail;
+        writeCount = stored.counts().own(tail.lastIndex());
+        durableCount = writeCount;
     }
 
     /** Returns the entries, including those that are not on disk yet. */
@@ -42,9 +47,13 @@ final class ReplicaLog {
 
     /** Makes the changes of the engine visible and returns them. Pass them to {@link #write}. */
     Log.Batch append(Ready<?> ready) {
+        if (!ready.persist().isEmpty()) {
+            stored.count(ready.persist(), tail.lastIndex());
+        }
         Log.Batch change = stored.toStored(stored.isOfWitness() ? withoutCommands(ready.persist()) : ready.persist());
         if (!change.isEmpty()) {
             tail.append(ready.batch(), change);
+            writeCount = stored.counts().own(tail.lastIndex());
         }
         return change;
     }
@@ -53,6 +62,29 @@ final class ReplicaLog {
     private static Log.Batch withoutCommands(Log.Batch batch) {
         List<Entry> entries = batch.entries().stream().map(Entry::forWitness).toList();
         return new Log.Batch(batch.hardState(), batch.truncateFrom(), entries, batch.compactTo());
+    }
+
+    /** Returns the {@linkplain WriteCounts write count}, including the writes in progress. */
+    long writeCount() {
+        return writeCount;
+    }
+
+    long durableCount() {
+        return durableCount;
+    }
+
+    /**
+     * Throws if a peer has seen writes that this storage lacks. The storage then gets a new id, so that it has no vote
+     * after a restart either.
+     */
+    void requireComplete(PeerId peer, long seenCount) {
+        if (seenCount > writeCount) {
+            // If this write fails, the peer reports the loss again after the restart.
+            write(stored.withNewId(parts.host().random().nextLong() | 1), false, failure -> {}, () -> {});
+            throw new IllegalStateException("the storage of " + parts.self() + " lacks writes that it has confirmed to "
+                    + peer + "; it is probably an old copy. Start the replica again, then call replaceStorage("
+                    + parts.self() + ") on the leader");
+        }
     }
 
     /** Returns whether no write is in progress. */
@@ -73,7 +105,8 @@ final class ReplicaLog {
     }
 
     /** Records that the batch of the engine and all earlier ones are on disk. */
-    void persisted(long batch) {
+    void persisted(long batch, long count) {
+        durableCount = count;
         writesInFlight--;
         diskMovedAtNanos = parts.host().nanoTime();
         tail.persisted(batch);

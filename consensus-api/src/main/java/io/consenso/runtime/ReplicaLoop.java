@@ -49,7 +49,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private static final int INPUTS_PER_RUN = 256;
     private static final long INBOX_BYTES_MAX = 128L << 20;
 
-    /** How often the loop runs during a transfer of leadership or a change of the members. */
+    /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
     private static final long CHANGE_CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Replica.Parts parts;
@@ -68,6 +68,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final VersionAgreement versions;
     private final MembershipRequests changes;
     private final Sleep sleep;
+    private final DiskSpace space;
 
     private final Queue<Input> inbox = new ConcurrentLinkedQueue<>();
     private final List<Input> taken = new ArrayList<>();
@@ -130,7 +131,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         engine = new IdleEngine<>(progress);
         ordering = new Ordering(parts, requests, setup.replication().newEntryMaker(this::execute));
         forwarder = new Forwarder(parts, requests);
-        transfer = new LeadershipTransfer(parts);
+        space = new DiskSpace(parts, setup.engine());
+        transfer = new LeadershipTransfer(parts, space);
         formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
         members.ifPresent(formation::follow);
         versions = new VersionAgreement(parts.self(), parts.version());
@@ -169,6 +171,17 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     Optional<Throwable> fault() {
         return Optional.ofNullable(fault);
+    }
+
+    /** Returns why commands are refused for lack of space, if they are. Any thread. */
+    Optional<String> spaceRefusal() {
+        return space.refusal();
+    }
+
+    /** Returns whether this replica is a member, as far as it knows. Any thread. */
+    boolean isMember() {
+        Membership members = progress.membership();
+        return founders.isPresent() && log.stored().isListed() && !formation.isRemovedAfter(members);
     }
 
     long framesDropped() {
@@ -231,6 +244,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     public void onDisconnect(PeerId peer) {
         input(() -> {
             versions.disconnected(peer);
+            space.disconnected(peer);
             sleep.onDisconnect(peer, progress, parts.host().nanoTime());
             engine.disconnected(peer);
         });
@@ -357,6 +371,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             if (knowsVersion()) {
                 changes.start(engine, progress);
             }
+            space.update(engine, progress, now);
             transfer.start(engine, progress, now);
             requests.reads().ask(engine, now);
             process(engine.poll(), now);
@@ -398,7 +413,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
     private boolean mayPropose() {
-        return progress.role() == Role.LEADER && progress.successor().isEmpty();
+        return progress.role() == Role.LEADER && progress.successor().isEmpty() && space.allowsCommands();
     }
 
     /**
@@ -424,7 +439,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         log.stored().raise(apply.version());
         Log.Batch change = log.append(ready);
-        frames.send(frames.prepare(ready.sendNow(), codec));
+        frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags()));
         write(ready, change);
         Progress before = progress;
         progress = ready.progress();
@@ -442,7 +457,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
     private void write(Ready<M> ready, Log.Batch change) {
-        List<FrameSender.Prepared> promises = new ArrayList<>(frames.prepare(ready.sendAfterPersist(), codec));
+        long count = log.writeCount();
+        List<FrameSender.Prepared> promises =
+                new ArrayList<>(frames.prepare(ready.sendAfterPersist(), codec, count, space.flags()));
         promises.addAll(formation.takeConfirmations());
         if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
             frames.send(promises);
@@ -452,12 +469,12 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         // A leader handles the answers of its followers while it writes.
         log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
             frames.send(promises);
-            input(() -> persisted(ready.batch(), engineWrote));
+            input(() -> persisted(ready.batch(), count, engineWrote));
         });
     }
 
-    private void persisted(long batch, boolean engineWrote) {
-        log.persisted(batch);
+    private void persisted(long batch, long count, boolean engineWrote) {
+        log.persisted(batch, count);
         if (engineWrote) {
             engine.persisted(batch);
         }
@@ -497,7 +514,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         for (long refused : progress.readsRefused()) {
             requests.reads().refused(refused, now);
         }
-        snapshots.transfer().want(progress.fetch());
+        snapshots.transfer().want(parts.node().log().isFull() ? Optional.empty() : progress.fetch());
     }
 
     private void announce(Progress before, Progress after) {
@@ -531,6 +548,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         return requests.isIdle()
                 && transfer.isIdle()
                 && changes.isIdle()
+                && space.refusal().isEmpty()
                 && (setup.isWitness() || progress.commitIndex() == log.tail().lastIndex())
                 && progress.successor().isEmpty()
                 && progress.fetch().isEmpty()
@@ -538,7 +556,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     private void armTimer(long wakeIfIdleAt, long now) {
-        long changesAt = transfer.isIdle() && changes.isIdle() ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
+        boolean isSteady =
+                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
+        long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt = Math.min(wakeIfIdleAt, Math.min(requests.wakeAt(now), changesAt));
         if (wakeAt < timerAtNanos) {
             timerAtNanos = wakeAt;
@@ -572,6 +592,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      */
     private void receive(PeerId from, M message) {
         List<Entry> entries = setup.engine().entries(message);
+        if (space.drops(entries) || space.drops(setup.engine().requestedEntries(message))) {
+            framesDropped.incrementAndGet();
+            return;
+        }
         if (!entries.isEmpty()) {
             if (log.tail().isFullWith(entryBytesReceived)) {
                 framesDropped.incrementAndGet();
@@ -589,6 +613,11 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         sleep.onFrame(from, envelope.kind(), progress, parts.host().nanoTime());
         switch (envelope.kind()) {
             case ENGINE -> {
+                log.requireComplete(from, envelope.disks().seenCount());
+                log.stored()
+                        .counts()
+                        .heard(from, envelope.storageId(), envelope.disks().ownCount());
+                space.heard(from, envelope.disks().space());
                 log.stored().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }
@@ -630,7 +659,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                         isIdle(),
                         parts.host().nanoTime());
             case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
-            case WAKE -> {}
+            case WAKE -> formation.tellIfRemoved(from, progress);
+            case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());
         }
     }
 

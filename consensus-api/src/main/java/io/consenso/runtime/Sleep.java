@@ -138,7 +138,7 @@ final class Sleep {
 
     private boolean wakes(PeerId from, Envelope.Kind kind, Progress progress) {
         return switch (kind) {
-            case SLEEP, ASLEEP -> false;
+            case SLEEP, ASLEEP, REMOVED -> false;
             case ENGINE -> !missing.contains(from);
             // A learner that was down when it was removed does not know that.
             case WAKE -> progress.membership().contains(from);

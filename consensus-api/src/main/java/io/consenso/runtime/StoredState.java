@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  */
 final class StoredState {
     private final String engineName;
+    private final WriteCounts counts;
     private long storageId;
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
@@ -48,7 +49,7 @@ final class StoredState {
     private boolean isOfWitness;
     private boolean hasJoined;
     private Optional<Membership> membership = Optional.empty();
-    private boolean isListed;
+    private volatile boolean isListed;
     private Version version;
     private boolean changed;
 
@@ -73,6 +74,7 @@ final class StoredState {
             this.storageId = state.getStorageId() == 0 ? storageId : state.getStorageId();
             requireSameEngine(state.getEngineName());
             version = EntryCodec.fromProto(state.getVersion());
+            counts = new WriteCounts(state);
             hasJoined = state.getJoined();
             isOfWitness = state.getWitness();
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
@@ -181,7 +183,9 @@ final class StoredState {
         group = Optional.of(config);
         hasJoined = exists;
         // If this replica has lost the storage of a founder, it is not that founder any more.
-        isListed &= !exists;
+        if (exists) {
+            isListed = false;
+        }
         changed = true;
     }
 
@@ -198,6 +202,9 @@ final class StoredState {
         membership.ifPresent(before ->
                 before.members().keySet().forEach(peer -> storageOf(peer).ifPresent(id -> removed.put(peer, id))));
         removed.keySet().removeAll(members.members().keySet());
+        if (membership.isPresent()) {
+            counts.retain(members);
+        }
         membership = Optional.of(members);
         isListed = members.contains(self) && isSelf(members.member(self));
     }
@@ -245,7 +252,7 @@ final class StoredState {
         return membership.map(Membership::index).orElse(0L);
     }
 
-    /** Returns whether the log contains this replica. False until a new member has received enough of it. */
+    /** Returns whether the log contains this replica. False until a new member has received enough of it. Any thread. */
     boolean isListed() {
         return isListed;
     }
@@ -336,6 +343,24 @@ final class StoredState {
         return toStored(batch);
     }
 
+    WriteCounts counts() {
+        return counts;
+    }
+
+    /** Counts a change of a log that ends at this index. Call it before {@link #toStored}. */
+    void count(Log.Batch change, long lastIndex) {
+        changed |= counts.count(change, lastIndex);
+    }
+
+    /** Returns a write after which this storage is not a member any more. It can be added again under the new id. */
+    Log.Batch withNewId(long newId) {
+        storageId = newId;
+        hasJoined = true;
+        replaced.clear();
+        changed = true;
+        return toStored(Log.Batch.EMPTY);
+    }
+
     /** Returns the engine's batch with the encoded hard state, including all changes since the last call. */
     Log.Batch toStored(Log.Batch batch) {
         if (batch.hardState().isEmpty() && !changed) {
@@ -348,6 +373,7 @@ final class StoredState {
         state.setEngineName(engineName);
         state.addAllPeers(peers.values());
         state.addAllReplacedStorageIds(replaced);
+        counts.writeTo(state);
         state.setJoined(hasJoined);
         state.setWitness(isOfWitness);
         if (!version.equals(Version.FIRST)) {

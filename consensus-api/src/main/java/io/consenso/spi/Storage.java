@@ -41,6 +41,15 @@ public interface Storage extends Closeable {
     void write(List<GroupBatch> batches) throws IOException;
 
     /**
+     * Returns whether enough space is free for commands. If not, the node soon writes only what elections and changes of
+     * the members need, so the storage must keep a reserve of several megabytes. The node calls this after each write,
+     * and twice per second while it returns false, never during a write. By default, true.
+     */
+    default boolean hasSpace() {
+        return true;
+    }
+
+    /**
      * Deletes the log and the snapshots of a group, durably, if there are any. Close the group's replica first. The
      * name cannot be used again: {@link #log} and {@link #snapshots} then throw {@link IllegalStateException}.
      * Otherwise the other members would believe that a new replica in this storage still has the deleted data.

@@ -90,6 +90,11 @@ public final class Paxos {
             return message instanceof Message.LearnReply ? List.of() : PaxosCodec.entries(message);
         }
 
+        @Override
+        public List<Entry> requestedEntries(Message message) {
+            return message instanceof Message.LearnReply reply ? reply.entries() : List.of();
+        }
+
         /**
          * Returns the bound on entries plus one payload, because the last entry of a {@link Message.Promise} may exceed
          * the bound.

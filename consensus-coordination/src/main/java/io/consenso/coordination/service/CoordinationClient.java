@@ -149,6 +149,7 @@ final class CoordinationClient implements MachineObserver {
     static boolean isTemporary(Throwable failure) {
         return failure instanceof ConsensusException.NotLeader
                 || failure instanceof ConsensusException.Overloaded
+                || failure instanceof ConsensusException.NoSpace
                 || failure instanceof ConsensusException.OutcomeUnknown;
     }
 

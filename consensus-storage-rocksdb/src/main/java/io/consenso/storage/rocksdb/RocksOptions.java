@@ -43,12 +43,17 @@ public final class RocksOptions {
         return set.journalBytesMax;
     }
 
+    public long freeBytesMin() {
+        return set.freeBytesMin;
+    }
+
     /** Collects settings. Each one that is not set keeps its default. */
     public static final class Builder implements Cloneable {
         private String cluster = "default";
         private boolean fsync = true;
         private long cacheBytes = 16 * MIB;
         private long journalBytesMax = 256 * MIB;
+        private long freeBytesMin = 64 * MIB;
 
         private Builder() {}
 
@@ -85,6 +90,15 @@ public final class RocksOptions {
             return this;
         }
 
+        /**
+         * Sets how many bytes of the disk must stay free. Below this mark, the replicas accept no commands until a quarter
+         * more is free. Use more than two files of the journal, or 0 to write until a write fails. Default: 64 MiB.
+         */
+        public Builder freeBytesMin(long bytes) {
+            freeBytesMin = bytes;
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public RocksOptions build() {
             if (!cluster.matches("[A-Za-z0-9._-]{1,64}")) {
@@ -94,6 +108,7 @@ public final class RocksOptions {
             }
             requireAtLeast("cacheBytes", cacheBytes, MIB);
             requireAtLeast("journalBytesMax", journalBytesMax, MIB / 4);
+            requireAtLeast("freeBytesMin", freeBytesMin, 0);
             return new RocksOptions(copy());
         }
 

@@ -56,6 +56,7 @@ public final class RocksStorage implements Storage {
     private final Mark mark;
     private final LogTable table;
     private final Journal journal;
+    private final FreeSpace space;
 
     /** Held during each write and while a new group gets its number. */
     private final ReentrantLock writing = new ReentrantLock();
@@ -83,9 +84,11 @@ public final class RocksStorage implements Storage {
         table = new LogTable(database);
         List<Segment> segments = SegmentPool.list(opening.journal());
         Recovery.Found recovered = recover(new Recovery(directory, found, database, table), segments);
+        space = new FreeSpace(self + ": the disk of " + directory, DiskReserve.of(directory, options.freeBytesMin()));
         SegmentPool pool = resources.add(new SegmentPool(
                 opening.journal(),
                 options,
+                space,
                 new Checkpoint(database, table, found.storageId()),
                 "consenso-journal-" + self,
                 segments,
@@ -238,6 +241,12 @@ public final class RocksStorage implements Storage {
         Group group = newGroup(table.log(number));
         groups.put(name, group);
         return group;
+    }
+
+    /** {@inheritDoc} The reserve is the unused part of the journal, whose files are allocated in advance. */
+    @Override
+    public boolean hasSpace() {
+        return space.isEnough();
     }
 
     @Override

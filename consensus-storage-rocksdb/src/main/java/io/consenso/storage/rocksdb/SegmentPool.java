@@ -33,6 +33,7 @@ final class SegmentPool implements Closeable {
 
     private final Path directory;
     private final RocksOptions options;
+    private final FreeSpace space;
     private final long segmentBytes;
     private final Checkpoint checkpoint;
     private final ThreadPoolExecutor executor;
@@ -46,6 +47,9 @@ final class SegmentPool implements Closeable {
     private int lastNumber;
     private @Nullable Future<Segment> next;
 
+    /** Whether the next segment may be prepared, but the disk had too little space for that. */
+    private boolean isPostponed;
+
     /**
      * Prepares no segment yet, see {@link #prepareNext}.
      *
@@ -55,6 +59,7 @@ final class SegmentPool implements Closeable {
     SegmentPool(
             Path directory,
             RocksOptions options,
+            FreeSpace space,
             Checkpoint checkpoint,
             String threadName,
             List<Segment> all,
@@ -62,6 +67,7 @@ final class SegmentPool implements Closeable {
             throws IOException {
         this.directory = directory;
         this.options = options;
+        this.space = space;
         this.checkpoint = checkpoint;
         segmentBytes = options.journalBytesMax() / SEGMENTS / Journal.BLOCK * Journal.BLOCK;
         // A killed process may have created a file whose name is not durable.
@@ -108,6 +114,9 @@ final class SegmentPool implements Closeable {
         Future<Segment> ready = next;
         if (bytes > segmentBytes) {
             ready = executor.submit(() -> create(bytes));
+        } else if (isPostponed) {
+            isPostponed = false;
+            ready = executor.submit(this::prepare);
         } else if (ready == null) {
             ready = executor.submit(() -> free.isEmpty() ? create(segmentBytes) : free.remove());
         } else {
@@ -127,7 +136,9 @@ final class SegmentPool implements Closeable {
      * the previous incarnation was repeated.
      */
     void prepareNext() {
-        if (next == null) {
+        // A failed write of RocksDB cannot be repeated.
+        isPostponed = next == null && !space.measure();
+        if (next == null && !isPostponed) {
             next = executor.submit(this::prepare);
         }
     }

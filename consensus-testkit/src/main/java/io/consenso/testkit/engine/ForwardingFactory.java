@@ -68,6 +68,11 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     }
 
     @Override
+    public List<Entry> requestedEntries(M message) {
+        return factory.requestedEntries(message);
+    }
+
+    @Override
     public long messageBytesMax(long payloadBytesMax) {
         return factory.messageBytesMax(payloadBytesMax);
     }

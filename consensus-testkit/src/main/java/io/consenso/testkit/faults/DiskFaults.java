@@ -89,6 +89,10 @@ final class DiskFaults {
             case FAILED_SYNC ->
                 fail(node, () -> disk.failNextSync(new IOException("a sync on " + node.peer() + " fails")));
             case FULL_DISK -> fail(node, () -> disk.full(true));
+            case LOW_SPACE -> {
+                disk.lowOnSpace(true);
+                yield () -> disk.lowOnSpace(false);
+            }
             case ROT_FETCH -> flip(disk);
             case ROT_VOTE -> damage(node, disk::damageHardStates);
             case ROT_ENTRY -> damage(node, () -> disk.damageEntryAt(fault.number() / 1000.0));

@@ -118,6 +118,8 @@ public enum FaultKind {
     FAILED_SYNC(Part.DISK, Where.NODE, Limit.DOWN, 2, "a sync on %n fails; it is restarted after %d"),
     /** Every write fails because the disk is full, and the replica must halt. It is restarted in the end. */
     FULL_DISK(Part.DISK, Where.NODE, Limit.DOWN, 2, "the disk of %n is full for %d"),
+    /** The free space is below the minimum. The replica must continue without a restart when space returns. */
+    LOW_SPACE(Part.DISK, Where.NODE, Limit.NONE, 3, "the disk of %n has too little space for %d"),
     /** A bit flips in the received part of a snapshot. The replica detects it and fetches the snapshot again. */
     ROT_FETCH(Part.DISK, Where.NODE, Limit.NONE, 1, "a bit flips in the snapshot that %n is fetching"),
     /** A log entry on disk is damaged, at this position in thousandths. The disk is replaced in the end. */

@@ -49,6 +49,7 @@ public final class SimulatedDisk {
     private @Nullable IOException nextWriteFailure;
     private @Nullable IOException nextSyncFailure;
     private boolean full;
+    private boolean isLow;
     private long stalledUntil;
     private String owner;
     private long storageId;
@@ -99,6 +100,15 @@ public final class SimulatedDisk {
     /** Makes all writes fail while the disk is full. A process whose log write has failed must be restarted. */
     public void full(boolean isFull) {
         full = isFull;
+    }
+
+    /** Sets whether the storage reports too little free space. Writes succeed, because it has a reserve. */
+    public void lowOnSpace(boolean low) {
+        isLow = low;
+    }
+
+    boolean hasSpace() {
+        return !isLow;
     }
 
     /** Makes all syncs hang until this time has passed. */

@@ -60,6 +60,11 @@ final class SimulatedStorage implements Storage {
     }
 
     @Override
+    public boolean hasSpace() {
+        return disk.hasSpace();
+    }
+
+    @Override
     public void removeGroup(String group) {
         requireOpen();
         if (process.mayAct()) {

@@ -8,7 +8,7 @@ import io.consenso.Bytes;
 @FunctionalInterface
 public interface FrameLabels {
     /** The number of bytes that the runtime puts before the content of each frame (docs/internals/wire-format.md). */
-    int PREFIX = 1 + 2 * Long.BYTES + Short.BYTES + Integer.BYTES;
+    int PREFIX = 40;
 
     /**
      * Returns a name without spaces, which identifies the kind of frame, and optionally a space and details: "Append

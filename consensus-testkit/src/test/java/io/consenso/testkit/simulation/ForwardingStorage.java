@@ -38,6 +38,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public boolean hasSpace() {
+        return storage.hasSpace();
+    }
+
+    @Override
     public void removeGroup(String group) throws IOException {
         storage.removeGroup(group);
     }

@@ -28,7 +28,7 @@ final class Failures {
     }
 
     private static String prefix(ConsensusException failure, boolean isRead) {
-        if (failure instanceof ConsensusException.Overloaded) {
+        if (failure instanceof ConsensusException.Overloaded || failure instanceof ConsensusException.NoSpace) {
             return "TRYAGAIN";
         } else if (failure instanceof ConsensusException.TooLarge
                 || failure instanceof ConsensusException.Rejected

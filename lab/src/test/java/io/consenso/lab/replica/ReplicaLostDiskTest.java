@@ -5,11 +5,14 @@ package io.consenso.lab.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.ConsensusException;
+import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.testkit.simulation.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -221,5 +224,52 @@ class ReplicaLostDiskTest extends ReplicaTest {
         node(N1).start();
         run(1);
         assertVotes(N1, 1);
+    }
+
+    @Test
+    void r24_aDiskThatWasRolledBackLosesItsVoteAndReturnsWithOneCall() {
+        for (long seed = 1; seed <= 8; seed++) {
+            PeerId leader = start(3, seed);
+            PeerId old = seed % 2 == 0 ? leader : others(leader).get(0);
+            proposeMany(leader, 5, "a");
+            if (seed > 4) {
+                checkpoint(old);
+            }
+            SimulatedDisk.Image copy = node(old).disk().image();
+            proposeMany(leader, 10, "b");
+            run(200);
+            cluster.crash(old);
+            node(old).disk().rollBack(copy);
+
+            restart(old);
+            runUntil(() -> cluster.isHalted(old));
+            assertThat(cluster.status(old).fault().orElseThrow()).hasMessageContaining("old copy");
+            run(100);
+            cluster.crash(old);
+            restart(old);
+            run(5_000);
+            assertThat(replica(old).health()).isEqualTo(new Health(true, Optional.of("not a member of the group")));
+
+            assertThat(replaceStorage(old).voters()).containsExactly(N1, N2, N3);
+            run(500);
+            cluster.crash(others(old).get(0));
+            assertThat(propose(old, "with its vote")).isEqualTo(16);
+        }
+    }
+
+    @Test
+    void anOldCopyIsDetectedAfterARestartOfAllReplicas() {
+        PeerId leader = start(3);
+        SimulatedDisk.Image copy = node(leader).disk().image();
+        for (int i = 0; i < 300; i++) {
+            propose(leader, "a");
+        }
+        cluster.peers().forEach(cluster::crash);
+        node(leader).disk().rollBack(copy);
+
+        cluster.peers().forEach(this::restart);
+        run(5_000);
+
+        assertThat(cluster.halted()).containsOnlyKeys(leader);
     }
 }
