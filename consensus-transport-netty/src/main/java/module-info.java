@@ -10,6 +10,7 @@ module io.consenso.transport.netty {
     requires com.google.protobuf;
     requires io.netty.buffer;
     requires io.netty.common;
+    requires io.netty.handler;
     requires transitive io.netty.transport;
     requires static io.netty.transport.classes.epoll;
     requires org.slf4j;

@@ -5,6 +5,7 @@ package io.consenso.spi;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.Closeable;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -13,6 +14,12 @@ import java.util.Set;
  * <p>It may drop, delay, repeat and reorder frames. It never changes a frame, and never reports a wrong sender.
  */
 public interface Transport extends Closeable {
+    /** Precedes the name of the group in frames from clients. A transport must deliver no other frames of clients. */
+    String FROM_CLIENT = "client/";
+
+    /** Precedes the name of the group in frames to clients. */
+    String TO_CLIENT = "reply/";
+
     /** Returns the id of this process. */
     PeerId self();
 
@@ -37,6 +44,16 @@ public interface Transport extends Closeable {
      * @throws IllegalArgumentException if the transport cannot parse the address
      */
     void connect(PeerId peer, String address);
+
+    /** Returns the address of a peer or of this process, if it is known. By default, none is. */
+    default Optional<String> addressOf(PeerId peer) {
+        return Optional.empty();
+    }
+
+    /** Returns whether this client may change groups and read their snapshots. By default, all may. */
+    default boolean mayAdminister(PeerId client) {
+        return true;
+    }
 
     /** Starts delivery for the group. Throws {@link IllegalStateException} if the group already has a receiver. */
     void subscribe(String group, Receiver receiver);

@@ -5,6 +5,7 @@ package io.consenso.testkit.simulation;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
+import java.util.Optional;
 import java.util.Set;
 
 /** Forwards all calls to another transport. Subclasses override what they change. */
@@ -34,6 +35,16 @@ public abstract class ForwardingTransport implements Transport {
     @Override
     public void connect(PeerId peer, String address) {
         transport.connect(peer, address);
+    }
+
+    @Override
+    public Optional<String> addressOf(PeerId peer) {
+        return transport.addressOf(peer);
+    }
+
+    @Override
+    public boolean mayAdminister(PeerId client) {
+        return transport.mayAdminister(client);
     }
 
     @Override

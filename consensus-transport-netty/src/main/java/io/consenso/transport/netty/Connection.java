@@ -129,11 +129,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         try {
-            if (link.detach(this) && !isExplained) {
+            if (link.detach(this) && !isExplained && link.kind() == Link.Kind.MEMBER) {
                 endpoint.log().reset("open " + link.peer());
                 endpoint.log().info("closed " + link.peer(), "the connection to " + link.peer() + " was closed");
             }
         } finally {
+            endpoint.clients().remove(link.peer(), link);
             outbox.close();
             heartbeat.stop();
         }
@@ -152,10 +153,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void onSilence() {
+        if (link.kind() != Link.Kind.MEMBER) {
+            channel.close();
+            return;
+        }
         endpoint.log().reset("open " + link.peer());
         end(
                 "silent " + link.peer(),
-                "no data received for " + endpoint.options().idleTimeout());
+                "no data received for " + endpoint.options().idleTimeout().toMillis() + " ms");
     }
 
     private void end(String topic, String reason) {

@@ -27,6 +27,7 @@ final class ConnectionInitializer extends ChannelInitializer<SocketChannel> {
         channel.config().setTcpNoDelay(true).setKeepAlive(true).setWriteBufferWaterMark(WATER_MARK);
         FrameReader reader = new FrameReader();
         channel.pipeline().addLast(reader, new HandshakeHandler(endpoint, reader, dialed));
+        endpoint.tls().ifPresent(tls -> tls.secure(channel, dialed != null));
         // Must be the last step: the group closes the channel at once if the transport is closing.
         endpoint.channels().add(channel);
     }

@@ -6,7 +6,9 @@ import io.consenso.PeerId;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -15,24 +17,36 @@ import java.util.concurrent.ConcurrentMap;
  *
  * @param instance a random number that identifies this process, even if another process has the same peer id
  * @param links the links to all peers that have an address or have connected
+ * @param clients the links to the clients that are connected now
  * @param channels every open socket, including the listening socket
  */
 record Endpoint(
         NettyOptions options,
         long instance,
         ConcurrentMap<PeerId, Link> links,
+        ConcurrentMap<PeerId, Link> clients,
+        Optional<Tls> tls,
         Receivers receivers,
         Counters counters,
         RateLimitedLog log,
         ChannelGroup channels) {
-    static Endpoint of(NettyOptions options) {
+    static Endpoint of(NettyOptions options) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
+        Optional<Tls> tls = options.tls().isPresent() ? Optional.of(new Tls(options, log)) : Optional.empty();
         Receivers receivers = new Receivers(log);
         // With "true", a closed group also closes every channel that is added later.
         ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
         long instance = new SecureRandom().nextLong();
-        Endpoint endpoint =
-                new Endpoint(options, instance, new ConcurrentHashMap<>(), receivers, new Counters(), log, channels);
+        Endpoint endpoint = new Endpoint(
+                options,
+                instance,
+                new ConcurrentHashMap<>(),
+                new ConcurrentHashMap<>(),
+                tls,
+                receivers,
+                new Counters(),
+                log,
+                channels);
         options.peers().keySet().stream()
                 .filter(peer -> !peer.equals(options.self()))
                 .forEach(endpoint::link);
@@ -49,7 +63,7 @@ record Endpoint(
      * this one does not, because it may not know the other's address.
      */
     boolean dialsFirst(PeerId peer) {
-        return options.self().compareTo(peer) < 0;
+        return options.isClient() || options.self().compareTo(peer) < 0;
     }
 
     /** Returns whether the process with the smaller id makes the connection. */

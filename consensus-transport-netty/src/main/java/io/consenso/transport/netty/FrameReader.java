@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // if a channel cannot be closed, the next read tries again
 final class FrameReader extends ChannelInboundHandlerAdapter {
+    private static final short TLS_HANDSHAKE = 0x1603;
+
     private final byte[] prefix = new byte[WireFormat.PREFIX_BYTES];
     private final ByteBuffer prefixView = ByteBuffer.wrap(prefix);
     private int prefixFilled;
@@ -69,7 +71,8 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
         if (fillPrefix(in, Integer.BYTES)) {
             if (prefixView.getInt(0) != WireFormat.MAGIC) {
                 throw new MalformedFrameException("not a Consenso connection, the first bytes are 0x"
-                        + HexFormat.of().formatHex(prefix, 0, 4));
+                        + HexFormat.of().formatHex(prefix, 0, 4)
+                        + (prefixView.getShort(0) == TLS_HANDSHAKE ? "; the other side uses TLS" : ""));
             }
             isMagicRead = true;
         }

@@ -16,6 +16,7 @@ import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -92,13 +93,17 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void onHello(ChannelHandlerContext ctx, Hello hello) {
-        Optional<Link> link = rules.link(hello);
+        Optional<String> unproved = endpoint.tls()
+                .flatMap(tls -> tls.credentials(ctx.channel())
+                        .refusal(hello, endpoint.options().tls().orElseThrow()));
+        // A caller that is not who it claims to be must have no effect on the link to the real peer.
+        Optional<Link> link = unproved.isPresent() ? Optional.empty() : rules.link(hello);
         if (dialed == null) {
             sendHello(ctx, hello.getFrom());
             link.ifPresent(Link::onCall);
         }
         caller = link.map(Link::peer).orElse(null);
-        Optional<String> reason = rules.refusalReason(hello, dialed);
+        Optional<String> reason = unproved.or(() -> rules.refusalReason(hello, dialed));
         Connection other = link.map(this::connectionToKeep).orElse(null);
         if (reason.isPresent() || other == null) {
             answer(ctx, hello, reason);
@@ -156,8 +161,21 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             warn(ctx, "refused: " + reason.get());
             written.addListener(ChannelFutureListener.CLOSE);
         } else {
-            accepted = endpoint.link(PeerId.of(hello.getFrom()));
+            accepted = dialed != null ? dialed : incomingLink(ctx, hello);
         }
+    }
+
+    /** Each connection of a client gets an id of its own, so clients cannot take the place of each other. */
+    private Link incomingLink(ChannelHandlerContext ctx, Hello hello) {
+        if (!hello.getClient()) {
+            return endpoint.link(PeerId.of(hello.getFrom()));
+        }
+        boolean mayAdminister = endpoint.tls()
+                .map(tls -> tls.credentials(ctx.channel()).mayAdminister())
+                .orElse(true);
+        PeerId id = PeerId.of(
+                "client." + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        return new Link(id, mayAdminister ? Link.Kind.ADMINISTRATOR : Link.Kind.CLIENT, endpoint.receivers());
     }
 
     private void onAccepted(ChannelHandlerContext ctx, Link link) {
@@ -165,6 +183,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         Connection connection = new Connection(endpoint, link, instance, dialed != null, ctx.channel());
         ctx.pipeline().replace(this, "connection", connection);
         reader.allow(endpoint.options().frameBytesMax() + WireFormat.OVERHEAD_BYTES_MAX);
+        if (link.kind() != Link.Kind.MEMBER) {
+            endpoint.clients().put(link.peer(), link);
+            link.attach(connection);
+            return;
+        }
         // Log before the connection is attached, so that the line is present as soon as the connection is in use.
         endpoint.log().reset("dial " + link.peer());
         endpoint.log().reset("closed " + link.peer());
@@ -193,11 +216,12 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         try {
-            if (cause instanceof IOException && !(cause instanceof MalformedFrameException)) {
+            Optional<String> ofTls = endpoint.tls().flatMap(tls -> tls.failure(cause));
+            if (ofTls.isEmpty() && cause instanceof IOException && !(cause instanceof MalformedFrameException)) {
                 giveUp(ctx, RateLimitedLog.reason(cause));
             } else if (!isOver) {
                 endpoint.counters().bad();
-                warn(ctx, RateLimitedLog.reason(cause));
+                warn(ctx, ofTls.orElse(RateLimitedLog.reason(cause)));
             }
         } finally {
             ctx.close();

@@ -12,6 +12,8 @@ final class HandshakeRules {
     /** Limits the memory that callers with ever new ids can use. */
     private static final int PEERS_MAX = 1_000;
 
+    private static final int CLIENTS_MAX = 10_000;
+
     private final Endpoint endpoint;
     private final NettyOptions options;
 
@@ -28,6 +30,7 @@ final class HandshakeRules {
                 .setFrom(options.self().value())
                 .setTo(peer)
                 .setInstance(endpoint.instance())
+                .setClient(options.isClient())
                 .build();
     }
 
@@ -43,6 +46,11 @@ final class HandshakeRules {
         }
         if (!hello.getCluster().equals(options.cluster())) {
             return differs("cluster id", hello.getCluster(), options.cluster());
+        }
+        if (hello.getClient()) {
+            return dialed == null && endpoint.clients().size() < CLIENTS_MAX
+                    ? Optional.empty()
+                    : Optional.of(options.self() + " accepts no further client");
         }
         if (!hello.getTo().equals(options.self().value())) {
             return Optional.of(
@@ -78,7 +86,7 @@ final class HandshakeRules {
     }
 
     private Optional<String> checkOutgoing(Hello hello, Link dialed) {
-        return hello.getFrom().equals(dialed.peer().value())
+        return options.isClient() || hello.getFrom().equals(dialed.peer().value())
                 ? Optional.empty()
                 : Optional.of(
                         options.self() + " tried to connect to " + dialed.peer() + ", but reached " + hello.getFrom());
@@ -86,7 +94,9 @@ final class HandshakeRules {
 
     /** Returns the link to the sender of this message, or empty if the sender is not known yet. */
     Optional<Link> link(Hello hello) {
-        return peer(hello).map(endpoint.links()::get);
+        return hello.getClient() || options.isClient()
+                ? Optional.empty()
+                : peer(hello).map(endpoint.links()::get);
     }
 
     /** Returns the id of the sender, or empty if it is not valid. */

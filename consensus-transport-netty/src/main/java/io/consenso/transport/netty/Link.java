@@ -4,6 +4,7 @@ package io.consenso.transport.netty;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.spi.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,19 +15,40 @@ import org.jspecify.annotations.Nullable;
  */
 final class Link {
     private final PeerId peer;
+    private final Kind kind;
     private final Receivers receivers;
     private volatile @Nullable Connection current;
     private volatile boolean hasBeenUp;
     private volatile long contactNanos = System.nanoTime();
     private volatile long neededNanos = System.nanoTime();
 
+    /** What the other side is. */
+    enum Kind {
+        MEMBER,
+        CLIENT,
+        ADMINISTRATOR
+    }
+
     Link(PeerId peer, Receivers receivers) {
+        this(peer, Kind.MEMBER, receivers);
+    }
+
+    Link(PeerId peer, Kind kind, Receivers receivers) {
         this.peer = peer;
+        this.kind = kind;
         this.receivers = receivers;
     }
 
     PeerId peer() {
         return peer;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    private boolean reaches(String group) {
+        return kind == Kind.MEMBER || group.startsWith(Transport.FROM_CLIENT);
     }
 
     @Nullable
@@ -47,7 +69,7 @@ final class Link {
         current = connection;
         if (stale != null) {
             stale.close();
-            receivers.disconnected(peer);
+            receivers.disconnected(peer, this::reaches);
         }
         return true;
     }
@@ -89,7 +111,7 @@ final class Link {
         }
         contactNanos = System.nanoTime();
         current = null;
-        receivers.disconnected(peer);
+        receivers.disconnected(peer, this::reaches);
         return true;
     }
 
@@ -98,6 +120,6 @@ final class Link {
      * has no receiver.
      */
     synchronized boolean deliver(Connection connection, String group, Bytes payload) {
-        return current == connection && receivers.deliver(group, peer, payload);
+        return current == connection && reaches(group) && receivers.deliver(group, peer, payload);
     }
 }

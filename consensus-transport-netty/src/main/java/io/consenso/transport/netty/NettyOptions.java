@@ -5,7 +5,10 @@ package io.consenso.transport.netty;
 import io.consenso.PeerId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
 public final class NettyOptions {
@@ -29,6 +32,22 @@ public final class NettyOptions {
      */
     public static Builder builder(PeerId self, Map<PeerId, InetSocketAddress> peers) {
         return new Builder(self, Map.copyOf(peers));
+    }
+
+    /**
+     * Returns a builder for the transport of a remote client, which does not listen.
+     *
+     * @param addresses at least one member, as {@code host:port}
+     * @throws IllegalArgumentException if there is no address, or if one is invalid
+     */
+    public static Builder client(List<String> addresses) {
+        Builder.require(!addresses.isEmpty(), "a client needs the address of at least one member");
+        PeerId self = PeerId.of("client");
+        Map<PeerId, InetSocketAddress> peers = new HashMap<>(Map.of(self, new InetSocketAddress(0)));
+        addresses.forEach(address -> peers.put(PeerId.of("address." + peers.size()), AddressText.parse(address)));
+        Builder builder = builder(self, peers);
+        builder.isClient = true;
+        return builder;
     }
 
     /** Returns a builder that starts with these settings. */
@@ -84,6 +103,14 @@ public final class NettyOptions {
         return set.threads;
     }
 
+    public boolean isClient() {
+        return set.isClient;
+    }
+
+    public Optional<TlsOptions> tls() {
+        return set.tls;
+    }
+
     /** Collects settings. Each one that is not set keeps its default. */
     public static final class Builder implements Cloneable {
         private PeerId self;
@@ -98,6 +125,8 @@ public final class NettyOptions {
         private Duration reconnectMax = Duration.ofMillis(250);
         private Duration idleTimeout = Duration.ofMillis(1_500);
         private int threads = 1;
+        private boolean isClient;
+        private Optional<TlsOptions> tls = Optional.empty();
 
         private Builder(PeerId self, Map<PeerId, InetSocketAddress> peers) {
             InetSocketAddress address = peers.get(self);
@@ -129,7 +158,7 @@ public final class NettyOptions {
         /**
          * Sets whether peers without an address here may connect. They need the right {@link #cluster}. A process must
          * accept them to join a group whose members it does not know, and to hear from members that joined while it was
-         * down. Refusing them is no protection, because a peer does not have to prove its id; it only detects wrong
+         * down. Refusing them is no protection, because only TLS makes a peer prove its id; it only detects wrong
          * addresses earlier. So turn this off only if the peers never change. Default: true.
          */
         public Builder acceptsUnknownPeers(boolean accepts) {
@@ -183,6 +212,12 @@ public final class NettyOptions {
             return this;
         }
 
+        /** Encrypts and authenticates all connections. Set it on all members and clients. Default: plain TCP. */
+        public Builder tls(TlsOptions files) {
+            tls = Optional.of(files);
+            return this;
+        }
+
         /** Sets how many event loop threads serve the connections. Default: 1. */
         public Builder threads(int count) {
             threads = count;
@@ -207,6 +242,9 @@ public final class NettyOptions {
                     reconnectMin.compareTo(reconnectMax) <= 0,
                     "reconnectMin is longer than reconnectMax: " + reconnectMin);
             require(threads >= 1, "at least one thread is needed: " + threads);
+            require(
+                    isClient || tls.map(files -> files.identity().isPresent()).orElse(true),
+                    "with TLS, a member needs a certificate and a key");
             return new NettyOptions(copy());
         }
 

@@ -12,8 +12,10 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -22,13 +24,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames over TCP. Any two peers share one connection for all of their groups. The one with the smaller id
  * makes it, and makes it again, after a pause, whenever it is lost. If it does not, for example because it does not know
  * the other's address, the other one does. Each connection begins with a handshake in which both sides check cluster,
- * protocol version and identity. A second process with the same id is refused while the first one answers. There is
- * neither encryption nor proof of identity: the network must be one that is trusted.
+ * protocol version and identity. A second process with the same id is refused while the first one answers. Without
+ * {@link NettyOptions.Builder#tls}, there is neither encryption nor proof of identity.
  *
  * <p>Addresses have the form {@code host:port}, with an IPv6 address in brackets.
  *
@@ -42,15 +45,16 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which its handler processes
 public final class NettyTransport implements Transport {
     private static final long CLOSE_SECONDS_MAX = 5;
+    private static final long RELOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Endpoint endpoint;
     private final EventLoops loops;
     private final Resolver resolver;
     private final ExecutorService lookups;
-    private final Channel listener;
+    private final Optional<Channel> listener;
     private final ConcurrentMap<PeerId, Dialer> dialers = new ConcurrentHashMap<>();
 
-    private NettyTransport(Endpoint endpoint, EventLoops loops, Resolver resolver, Channel listener) {
+    private NettyTransport(Endpoint endpoint, EventLoops loops, Resolver resolver, Optional<Channel> listener) {
         this.endpoint = endpoint;
         this.loops = loops;
         this.resolver = resolver;
@@ -67,12 +71,21 @@ public final class NettyTransport implements Transport {
         return bind(NettyOptions.builder(self, peers).build());
     }
 
+    /** Returns the transport of a remote client. It connects to these members, given as {@code host:port}. */
+    public static NettyTransport client(String... addresses) throws IOException {
+        return bind(NettyOptions.client(List.of(addresses)).build());
+    }
+
     /**
-     * Listens and starts connecting to the peers.
+     * Listens, unless the options are those of a client, and starts connecting to the peers.
      *
      * @throws java.net.BindException if the address cannot be used; the message names it
+     * @throws IOException if the TLS files cannot be used, or if the class path mixes versions of Netty
      */
     public static NettyTransport bind(NettyOptions options) throws IOException {
+        NettyVersions.check(
+                NettyTransport.class.getClassLoader(),
+                mixed -> new RateLimitedLog(options.self()).warn("versions", mixed));
         return bind(options, Resolver.SYSTEM);
     }
 
@@ -82,11 +95,21 @@ public final class NettyTransport implements Transport {
     }
 
     static NettyTransport bind(NettyOptions options, Resolver resolver, EventLoops loops) throws IOException {
-        Endpoint endpoint = Endpoint.of(options);
+        Endpoint endpoint;
         try {
-            Channel listener = Listener.bind(endpoint, loops);
+            endpoint = Endpoint.of(options);
+        } catch (IOException e) {
+            stop(loops);
+            throw e;
+        }
+        try {
+            Optional<Channel> listener =
+                    options.isClient() ? Optional.empty() : Optional.of(Listener.bind(endpoint, loops));
             NettyTransport transport = new NettyTransport(endpoint, loops, resolver, listener);
             options.peers().forEach(transport::connect);
+            endpoint.tls()
+                    .ifPresent(tls -> EventLoops.repeat(
+                            loops.group().next(), () -> tls.reload(transport.lookups), RELOAD_NANOS, RELOAD_NANOS));
             return transport;
         } catch (Throwable t) {
             stop(endpoint, loops);
@@ -94,7 +117,7 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Returns an executor for name lookups. It has no threads while there are no lookups. */
+    /** Returns an executor for name lookups and for reading files. It has no threads while it is idle. */
     private static ExecutorService lookups(NettyOptions options) {
         return new ThreadPoolExecutor(
                 0,
@@ -156,6 +179,25 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public Optional<String> addressOf(PeerId peer) {
+        return peer.equals(self())
+                ? Optional.of(address())
+                : Optional.ofNullable(dialers.get(peer)).map(dialer -> AddressText.format(dialer.address()));
+    }
+
+    /** Returns false for a client whose certificate is not that of an administrator. */
+    @Override
+    public boolean mayAdminister(PeerId client) {
+        Link link = link(client);
+        return link != null && link.kind() != Link.Kind.CLIENT;
+    }
+
+    private @Nullable Link link(PeerId peer) {
+        Link link = endpoint.links().get(peer);
+        return link != null ? link : endpoint.clients().get(peer);
+    }
+
+    @Override
     public void subscribe(String group, Receiver receiver) {
         endpoint.receivers().subscribe(group, receiver);
     }
@@ -173,7 +215,7 @@ public final class NettyTransport implements Transport {
     @Override
     public void send(String group, PeerId to, Frame frame) {
         try {
-            Link link = endpoint.links().get(to);
+            Link link = link(to);
             Connection connection = link == null ? null : link.connection();
             if (connection == null) {
                 endpoint.counters().dropped();
@@ -200,7 +242,8 @@ public final class NettyTransport implements Transport {
 
     /** Returns the address that this process listens on. If the options have port 0, it contains the actual port. */
     public InetSocketAddress localAddress() {
-        return (InetSocketAddress) listener.localAddress();
+        return listener.map(channel -> (InetSocketAddress) channel.localAddress())
+                .orElse(endpoint.options().listen());
     }
 
     /** Returns whether the peer is connected now. If not, frames sent to it are dropped. */

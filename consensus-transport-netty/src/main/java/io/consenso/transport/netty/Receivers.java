@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Transport.Receiver;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** The receivers of the frames, by group. Thread-safe. */
 final class Receivers {
@@ -52,9 +53,9 @@ final class Receivers {
         return true;
     }
 
-    void disconnected(PeerId peer) {
+    void disconnected(PeerId peer, Predicate<String> groups) {
         byGroup.forEach((group, subscription) -> {
-            if (!isClosed) {
+            if (!isClosed && groups.test(group)) {
                 guard(group, () -> subscription.receiver.onDisconnect(peer));
             }
         });

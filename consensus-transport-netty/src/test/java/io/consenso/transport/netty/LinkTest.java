@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,8 @@ class LinkTest {
     private Connection connection(long instance, boolean isDialed) {
         return new Connection(endpoint, link, instance, isDialed, new EmbeddedChannel());
     }
+
+    LinkTest() throws IOException {}
 
     @Test
     void noFrameOfAConnectionIsDeliveredAfterANewerOneIsAttached() {

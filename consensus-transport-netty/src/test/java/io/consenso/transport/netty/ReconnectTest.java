@@ -293,7 +293,7 @@ class ReconnectTest {
                 FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
             a.awaitClosed();
             Await.sure("one line", () -> log.warnings("b").size() == 1);
-            assertThat(log.warnings("b").get(0)).contains("no data received for PT0.04S");
+            assertThat(log.warnings("b").get(0)).contains("no data received for 40 ms");
         }
     }
 
