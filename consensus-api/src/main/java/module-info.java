@@ -10,6 +10,7 @@ module io.consenso.api {
     requires org.slf4j;
 
     exports io.consenso;
+    exports io.consenso.client;
     exports io.consenso.engine;
     exports io.consenso.engine.parts;
     exports io.consenso.runtime;

@@ -32,6 +32,7 @@ final class Applier {
     private final Optional<Execution> execution;
     private final Proposals proposals;
     private final OwnSession own;
+    private final RemoteSessions remote;
     private final Runnable wake;
     private final Version supported;
 
@@ -51,6 +52,7 @@ final class Applier {
         this.replication = replication;
         proposals = requests.proposals();
         own = requests.session();
+        remote = requests.remote();
         this.wake = wake;
         this.supported = supported;
         machine = replication.state();
@@ -97,6 +99,7 @@ final class Applier {
         for (CommandBlock block : batch.blocks()) {
             if (block.open().isPresent()) {
                 Sessions.Session session = sessions.open(block.open().get());
+                remote.opened(block.open().get(), session.id());
                 if (own.opened(block.open().get(), session.id())) {
                     wake.run();
                 }
@@ -167,9 +170,11 @@ final class Applier {
         if (!replies.isEmpty()) {
             changedAt = index;
         }
+        boolean isGap = Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1;
+        remote.applied(index, block, session, replies, isGap);
         if (mine) {
             proposals.answer(firstAnswered, replies);
-            boolean isGap = Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1;
+
             if (isGap) {
                 proposals.missing(block.attempt());
                 wake.run();
@@ -198,6 +203,7 @@ final class Applier {
     }
 
     private void expire(long session, Entry entry) {
+        remote.end(session);
         changedAt = entry.index();
         try {
             machine.sessionExpired(session, sessions.timeMillis());
@@ -216,10 +222,13 @@ final class Applier {
         } else if (block.session() == own.id()) {
             proposals.missing(block.attempt());
             wake.run();
+        } else {
+            remote.end(block.session());
         }
     }
 
     private void noteExpired(CommandBlock block) {
+        remote.end(block.session());
         if (own.expired(block.session())) {
             proposals.sessionExpired();
             wake.run();

@@ -428,7 +428,7 @@ final class ApplyLane {
         }
         Bytes reply;
         try {
-            reply = machine.query(read.query());
+            reply = read.isBarrier() ? Bytes.EMPTY : machine.query(read.query());
         } catch (Throwable t) {
             read.future().completeExceptionally(t);
             return;

@@ -22,6 +22,7 @@ final class LocalRequests {
     private final Proposals proposals;
     private final OwnSession session;
     private final Reads reads;
+    private final RemoteSessions remote;
     private final Consumer<Wake> loop;
 
     /** Whether and how the loop lane must run for a new request. */
@@ -71,6 +72,7 @@ final class LocalRequests {
         session = new OwnSession(
                 parts.host().random().nextLong(), options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), parts.callbacks());
+        remote = new RemoteSessions(parts);
         this.loop = loop;
     }
 
@@ -87,6 +89,11 @@ final class LocalRequests {
     /** Returns the queries without a reply. */
     Reads reads() {
         return reads;
+    }
+
+    /** Returns the sessions of the remote clients that send their commands to this replica. */
+    RemoteSessions remote() {
+        return remote;
     }
 
     void propose(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {

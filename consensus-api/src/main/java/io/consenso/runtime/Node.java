@@ -77,6 +77,9 @@ public final class Node implements AutoCloseable {
 
     /** Returns a builder for this process's replica of a group. The name of the group is the same on all members. */
     public Replica.Builder replica(String group) {
+        if (group.startsWith(Transport.FROM_CLIENT) || group.startsWith(Transport.TO_CLIENT)) {
+            throw new IllegalArgumentException("the name '" + group + "' is reserved for the frames of clients");
+        }
         return new Replica.Builder(this, group);
     }
 

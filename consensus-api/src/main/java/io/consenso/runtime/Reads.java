@@ -26,6 +26,9 @@ import java.util.concurrent.CompletableFuture;
  * deadline passes, wherever it waits.
  */
 final class Reads {
+    /** A query that only waits. The state machine does not see it. Compared by identity. */
+    static final Bytes BARRIER = Bytes.ofUtf8("barrier");
+
     private static final int BATCHES_MAX = 4;
     private static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
     private static final long ASK_AGAIN_NANOS = Duration.ofMillis(500).toNanos();
@@ -57,6 +60,11 @@ final class Reads {
 
     /** A query and the future for its reply. */
     record Read(Bytes query, boolean trustsLease, CompletableFuture<Bytes> future, long deadlineNanos) {
+        @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
+        boolean isBarrier() {
+            return query == BARRIER;
+        }
+
         boolean isLate(long nowNanos) {
             return deadlineNanos - nowNanos <= 0;
         }

@@ -132,6 +132,7 @@ public final class Replica implements AutoCloseable {
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
         SnapshotStore store = parts.storage().snapshots(parts.group());
         Optional<SnapshotStore.Stored> newest = store.latest();
+        state.requireRestored(newest.map(snapshot -> snapshot.meta().membership()), setup.founders());
         if (newest.isPresent()) {
             apply.restoreNow(store, newest.get());
         }
@@ -142,6 +143,12 @@ public final class Replica implements AutoCloseable {
                 parts, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
         parts.host().started(loop::halt);
         parts.transport().subscribe(parts.group(), loop);
+        if (options.servesClients()) {
+            parts.transport()
+                    .subscribe(
+                            Transport.FROM_CLIENT + parts.group(),
+                            new ClientServer(parts, this, loop, requests.remote(), snapshots.server()));
+        }
         loop.wake();
     }
 
@@ -415,6 +422,7 @@ public final class Replica implements AutoCloseable {
                 .await(
                         loop.resign(),
                         Math.max(0, handOverUntilNanos - parts.host().nanoTime()));
+        parts.transport().unsubscribe(Transport.FROM_CLIENT + parts.group());
         loop.close();
         apply.close();
         snapshots.close();

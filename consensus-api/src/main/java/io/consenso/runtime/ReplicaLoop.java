@@ -229,15 +229,23 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
-        if (inboxBytes.addAndGet(frame.length()) > INBOX_BYTES_MAX) {
-            inboxBytes.addAndGet(-frame.length());
-            framesDropped.incrementAndGet();
-            return;
-        }
-        input(() -> {
-            inboxBytes.addAndGet(-frame.length());
-            receive(from, frame);
+        input(frame.length(), () -> receive(from, frame));
+    }
+
+    /** Adds valid commands of a remote client to the next entry, if this replica leads. Any thread. */
+    void order(CommandBlock block) {
+        input(block.size(), () -> {
+            if (progress.role() == Role.LEADER) {
+                ordering.add(block);
+            }
         });
+    }
+
+    /** Counts an invalid frame. Any thread. */
+    void droppedInvalid(PeerId from, Exception reason) {
+        if (framesDropped.incrementAndGet() == 1) {
+            LOG.warn("{}: dropped an invalid frame from {}; further ones are only counted", parts.name(), from, reason);
+        }
     }
 
     @Override
@@ -331,12 +339,26 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         progress = IdleEngine.progress(role, progress.epoch(), progress.commitIndex(), progress.membership());
         requests.proposals().close(reason);
         requests.reads().close(reason);
+        requests.remote().endAll();
         transfer.close(reason);
         changes.close(reason);
     }
 
     private void execute(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted) {
         apply.execute(atIndex, work, prepared -> input(() -> whenExecuted.accept(prepared)));
+    }
+
+    /** Adds an input of this size, or drops it if too many bytes wait. */
+    private void input(int bytes, Input input) {
+        if (inboxBytes.addAndGet(bytes) > INBOX_BYTES_MAX) {
+            inboxBytes.addAndGet(-bytes);
+            framesDropped.incrementAndGet();
+            return;
+        }
+        input(() -> {
+            inboxBytes.addAndGet(-bytes);
+            input.run();
+        });
     }
 
     private void input(Input input) {
@@ -499,6 +521,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 && !log.tail().isFullWith(0)) {
             wake();
         }
+        if (progress.role() != Role.LEADER || space.refusal().isPresent()) {
+            requests.remote().endAll();
+        }
         transfer.follow(progress, now);
         changes.follow(progress, now);
         if (progress.commitIndex() > handedToApply) {
@@ -580,9 +605,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 dispatch(from, envelope);
             }
         } catch (MalformedFrameException e) {
-            if (framesDropped.incrementAndGet() == 1) {
-                LOG.warn("{}: dropped an invalid frame from {}; further ones are only counted", parts.name(), from, e);
-            }
+            droppedInvalid(from, e);
         }
     }
 

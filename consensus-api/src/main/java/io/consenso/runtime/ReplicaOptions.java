@@ -89,6 +89,10 @@ public final class ReplicaOptions {
         return set.snapshotBytesPerSecond;
     }
 
+    public boolean servesClients() {
+        return set.servesClients;
+    }
+
     public long cacheBytes() {
         return set.cacheBytes;
     }
@@ -126,6 +130,7 @@ public final class ReplicaOptions {
         private List<PeerId> preferredLeaders = List.of();
         private int version = 1;
         private Duration sleepAfter = Duration.ofSeconds(15);
+        private boolean servesClients;
 
         private Builder() {}
 
@@ -265,6 +270,15 @@ public final class ReplicaOptions {
          */
         public Builder sleepAfter(Duration idle) {
             sleepAfter = idle;
+            return this;
+        }
+
+        /**
+         * Sets whether remote clients and the {@code consenso} command may use the group. Without TLS, every program that
+         * can connect may then read and change it. Set the same on all members. Default: false.
+         */
+        public Builder servesClients(boolean serves) {
+            servesClients = serves;
             return this;
         }
 

@@ -105,6 +105,10 @@ final class Sessions {
             return List.copyOf(replies);
         }
 
+        int replyCount() {
+            return replies.size();
+        }
+
         void applied(long sequence, Reply reply) {
             if (sequence != lastSequence + 1) {
                 forgetAll();

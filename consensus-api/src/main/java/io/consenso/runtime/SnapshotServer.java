@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,7 +48,7 @@ final class SnapshotServer {
     private final Map<PeerId, Served> served = new ConcurrentHashMap<>();
     private Future<?> replacing = CompletableFuture.completedFuture(null);
 
-    /** When the limit allows the next chunk. Loop lane only. */
+    /** When the limit allows the next chunk. Guarded by this. */
     private long nextAtNanos;
 
     private record Served(long index, boolean isFetching, long atNanos) {}
@@ -108,13 +109,22 @@ final class SnapshotServer {
     }
 
     void onRequest(PeerId from, SnapshotRequest request) {
+        onRequest(
+                from,
+                request,
+                (chunk, data) ->
+                        sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk), data)));
+    }
+
+    /** Reads a chunk as soon as the limit allows it. Any thread. */
+    synchronized void onRequest(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
         long now = host.nanoTime();
         long delay = Math.max(0, nextAtNanos - now);
         nextAtNanos = now + delay + Math.min(chunkBytesMax, request.getBytesMax()) * 1_000_000_000L / bytesPerSecond;
         if (delay < DELAY_NANOS_MIN) {
-            lane.execute(() -> serve(from, request));
+            lane.execute(() -> serve(from, request, reply));
         } else {
-            lane.after(delay, () -> serve(from, request));
+            lane.after(delay, () -> serve(from, request, reply));
         }
     }
 
@@ -122,7 +132,7 @@ final class SnapshotServer {
         lane.close();
     }
 
-    private void serve(PeerId from, SnapshotRequest request) {
+    private void serve(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
         SnapshotChunk.Builder chunk = SnapshotChunk.newBuilder()
                 .setIndex(request.getIndex())
                 .setEpoch(request.getEpoch())
@@ -145,7 +155,7 @@ final class SnapshotServer {
             chunk.setGone(true);
             replace(from, e);
         }
-        sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk.build()), data));
+        reply.accept(chunk.build(), data);
     }
 
     /**

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 final class StoredState {
     private final String engineName;
     private final WriteCounts counts;
+    private final boolean isRestored;
     private long storageId;
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
@@ -75,6 +76,7 @@ final class StoredState {
             requireSameEngine(state.getEngineName());
             version = EntryCodec.fromProto(state.getVersion());
             counts = new WriteCounts(state);
+            isRestored = state.getRestored();
             hasJoined = state.getJoined();
             isOfWitness = state.getWitness();
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
@@ -108,6 +110,20 @@ final class StoredState {
                     + "start the replica with witnesses, or with an empty storage and join");
         }
         isOfWitness = isWitness;
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if this storage contains a backup, and the replica was not started as the only
+     * voter. Other founders would lack the backup and could elect a leader without it.
+     */
+    void requireRestored(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+        if (isRestored && ofSnapshot.isEmpty()) {
+            throw new IllegalArgumentException("the backup was not restored completely; restore it again");
+        }
+        if (isRestored && !ofSnapshot.equals(founders)) {
+            throw new IllegalArgumentException(
+                    "this storage contains a backup; start the replica as the only voter, then add the others");
+        }
     }
 
     boolean isOfWitness() {

@@ -8,6 +8,7 @@ import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNetwork;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ final class NetworkFaults {
     private static final long QUEUED_BYTES_MAX = 64 << 10;
 
     private final BiConsumer<Duration, Runnable> later;
+    private final Simulation simulation;
     private final SimulatedNetwork network;
     private final List<PeerId> peers;
     // Compared by identity: the same condition may be active twice.
@@ -65,7 +67,8 @@ final class NetworkFaults {
      */
     NetworkFaults(FaultTarget target, BiConsumer<Duration, Runnable> later) {
         this.later = later;
-        network = target.simulation().network();
+        simulation = target.simulation();
+        network = simulation.network();
         peers = target.nodes().stream().map(SimulatedNode::peer).toList();
     }
 
@@ -234,8 +237,10 @@ final class NetworkFaults {
         };
     }
 
+    /** Also changes the links of nodes that are not members, such as clients. */
     private void rechange() {
-        eachDirection((from, to) -> {
+        List<PeerId> all = simulation.nodes().stream().map(SimulatedNode::peer).toList();
+        eachDirection(all, (from, to) -> {
             List<Change> here =
                     changes.stream().filter(one -> one.where.test(from, to)).toList();
             network.fault(from, to, here.isEmpty() ? null : link -> changed(link, here));
@@ -271,8 +276,12 @@ final class NetworkFaults {
     }
 
     private void eachDirection(BiConsumer<PeerId, PeerId> action) {
-        for (PeerId from : peers) {
-            for (PeerId to : peers) {
+        eachDirection(peers, action);
+    }
+
+    private static void eachDirection(List<PeerId> nodes, BiConsumer<PeerId, PeerId> action) {
+        for (PeerId from : nodes) {
+            for (PeerId to : nodes) {
                 if (!from.equals(to)) {
                     action.accept(from, to);
                 }

@@ -5,6 +5,7 @@ package io.consenso.testkit.trace;
 import io.consenso.Bytes;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.Transport;
 import java.util.List;
 import java.util.function.Function;
 
@@ -25,11 +26,17 @@ record EngineLabels<M>(EngineFactory.Codec<M> codec, Function<? super M, String>
             "ConfigMismatch",
             "Sleep",
             "Asleep",
-            "Wake");
+            "Wake",
+            "Removed");
     private static final int ENGINE = 1;
 
     @Override
     public String label(String group, Bytes frame) {
+        if (group.startsWith(Transport.FROM_CLIENT)) {
+            return "ClientRequest";
+        } else if (group.startsWith(Transport.TO_CLIENT)) {
+            return "ClientReply";
+        }
         int kind = frame.length() < PREFIX ? 0 : frame.get(0);
         if (kind != ENGINE) {
             return KINDS.get(kind > 0 && kind < KINDS.size() ? kind : 0);

@@ -14,6 +14,7 @@ import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.Load.RequestPattern;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -38,6 +39,7 @@ final class Client {
     private final Load load;
     private final RequestPattern pattern;
     private final Sent sent;
+    private final Optional<RemoteClient> remote;
     private PeerId contact;
     private boolean stopped;
     private long pausedUntil;
@@ -54,6 +56,7 @@ final class Client {
             int number,
             Environment environment,
             Load load,
+            Optional<RemoteClient> remote,
             Sent sent) {
         this.simulation = cluster.simulation();
         this.cluster = cluster;
@@ -63,6 +66,7 @@ final class Client {
         this.environment = environment;
         this.load = load;
         this.sent = sent;
+        this.remote = remote;
         pattern = load.pattern(number);
         random = simulation.random("client/" + number);
         contact = cluster.peersWithData().get(number % cluster.peersWithData().size());
@@ -114,7 +118,7 @@ final class Client {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
     private void burst() {
-        if (random.nextBoolean()) {
+        if (remote.isEmpty() && random.nextBoolean()) {
             askTogether(contact, load.burst());
         } else {
             for (int i = 0; i < load.burst(); i++) {
@@ -125,6 +129,9 @@ final class Client {
     }
 
     private CompletableFuture<Bytes> askContact() {
+        if (remote.isPresent()) {
+            return askRemotely(next());
+        }
         return ask(contact).whenComplete((reply, failure) -> {
             if (failure != null || random.nextInt(10) == 0) {
                 contact = cluster.peersWithData()
@@ -141,6 +148,26 @@ final class Client {
     /** Sends a query or a command to this replica, if the workload has both. */
     CompletableFuture<Bytes> ask(PeerId peer, boolean isQuery) {
         return ask(peer, drawn(workload.next(random, number), isQuery));
+    }
+
+    /** Returns whether this client sends its requests from a process that is not a member. */
+    boolean isRemote() {
+        return remote.isPresent();
+    }
+
+    CompletableFuture<Bytes> askRemotely(boolean isQuery) {
+        return askRemotely(drawn(workload.next(random, number), isQuery));
+    }
+
+    private CompletableFuture<Bytes> askRemotely(Workload.Request request) {
+        Invocation invocation = invoke(RemoteClient.ID, request);
+        RemoteClient process = remote.orElseThrow();
+        return follow(
+                RemoteClient.ID,
+                invocation,
+                request.isQuery()
+                        ? process.query(request.payload())
+                        : process.propose(Tagged.command(invocation.operation(), request.payload())));
     }
 
     private Workload.Request next() {

@@ -35,13 +35,20 @@ final class Clients {
         this.load = load;
         deadlines = new Deadlines(cluster, environment.options().requestTimeout(), application::isBlocking);
         Client.Sent sent = (peer, operation, answer) -> {
-            application.sent(peer, answer);
+            if (!peer.equals(RemoteClient.ID)) {
+                application.sent(peer, answer);
+            }
             deadlines.sent(peer, operation, answer);
         };
+        boolean hasRemote = !environment.hasLongReplies()
+                && cluster.simulation().random("remote").nextBoolean();
         for (int number = 0; number < environment.clients(); number++) {
-            clients.add(new Client(cluster, history, workload, number, environment, load, sent));
+            Optional<RemoteClient> remote = hasRemote && number == 1
+                    ? Optional.of(new RemoteClient(cluster.simulation(), environment.options()))
+                    : Optional.empty();
+            clients.add(new Client(cluster, history, workload, number, environment, load, remote, sent));
         }
-        reader = new Client(cluster, history, workload, clients.size(), environment, load, sent);
+        reader = new Client(cluster, history, workload, clients.size(), environment, load, Optional.empty(), sent);
     }
 
     void start() {
@@ -79,6 +86,11 @@ final class Clients {
         return clients.get(0);
     }
 
+    /** Returns the client that is not on a member. Half of the runs have one. */
+    Optional<Client> remote() {
+        return clients.stream().filter(Client::isRemote).findFirst();
+    }
+
     /** Sends a request of each client to every replica. */
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
     void askEverywhere() {
@@ -91,6 +103,9 @@ final class Clients {
     Map<String, Long> effects() {
         Map<String, Long> effects = new TreeMap<>();
         for (Operation operation : history.operations()) {
+            if (operation.client() == 1 && remote().isPresent()) {
+                effects.merge("remote requests " + operation.outcome().name().toLowerCase(Locale.ROOT), 1L, Long::sum);
+            }
             RequestPattern pattern = load.pattern((int) operation.client());
             if (pattern != RequestPattern.CLOSED_LOOP) {
                 effects.merge("requests of " + pattern.name().toLowerCase(Locale.ROOT), 1L, Long::sum);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Compares elections, log writes and snapshots with bounds, which are based on 60 seeds with each engine. */
 final class Costs {
@@ -37,11 +38,16 @@ final class Costs {
     private static final long SNAPSHOT_BYTES = 20 << 20;
 
     private final Map<PeerId, Integer> installations = new HashMap<>();
+    private final LongSupplier openRequests;
     private int replacedDisks;
     private long loggedBytes;
     private long entries;
     private long elections;
     private long openAtElections;
+
+    Costs(LongSupplier openRequests) {
+        this.openRequests = openRequests;
+    }
 
     /** Returns an observer that counts the bytes that all replicas write to their logs. */
     <M> EngineObserver<M> log() {
@@ -64,9 +70,9 @@ final class Costs {
     }
 
     /** Counts an election. The new leader may log the open requests again. */
-    void elected(long openRequests) {
+    void elected() {
         elections++;
-        openAtElections += openRequests;
+        openAtElections += openRequests.getAsLong();
     }
 
     long elections() {

@@ -256,6 +256,7 @@ record Environment(
     private static ReplicaOptions options(RandomGenerator random) {
         Duration requestTimeout = Duration.ofMillis(500 + random.nextInt(5_000));
         return ReplicaOptions.builder()
+                .servesClients(true)
                 .requestTimeout(requestTimeout)
                 // Half of the groups sleep in each short pause of the clients.
                 .sleepAfter(

@@ -57,7 +57,7 @@ final class Group<S extends ReplicatedState> {
     private final Consumer<AssertionError> finding;
     private final AgreementCheck agreement;
     private final VersionCheck versions;
-    private final Costs costs = new Costs();
+    private final Costs costs;
     private final SimulatedCluster<ReplicatedState> cluster;
 
     /** The machines of the replicas that are running. */
@@ -72,7 +72,9 @@ final class Group<S extends ReplicatedState> {
             Environment environment,
             Load load,
             Application application,
+            Costs costs,
             Consumer<AssertionError> finding) {
+        this.costs = costs;
         this.trial = trial;
         this.simulation = simulation;
         this.environment = environment;
@@ -132,10 +134,6 @@ final class Group<S extends ReplicatedState> {
 
     Faults faults() {
         return Objects.requireNonNull(faults, "faults begin at the start");
-    }
-
-    Costs costs() {
-        return costs;
     }
 
     AgreementCheck agreement() {
@@ -261,7 +259,7 @@ final class Group<S extends ReplicatedState> {
         @Override
         public void onRole(Role role, long epoch) {
             if (role == Role.LEADER) {
-                costs.elected(statuses().mapToLong(Status::pending).sum());
+                costs.elected();
             }
         }
 

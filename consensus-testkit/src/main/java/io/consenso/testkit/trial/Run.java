@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.Replica;
@@ -22,6 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -84,9 +87,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 ? Load.BURSTS
                 : Load.draw(simulation.random("load"), environment.clients());
         application = new Application(simulation, this::found);
-        group = new Group<>(trial, simulation, environment, load, application, this::found);
+        costs = new Costs(() -> history.open().size());
+        group = new Group<>(trial, simulation, environment, load, application, costs, this::found);
         cluster = group.cluster();
-        costs = group.costs();
+
         clients = new Clients(cluster, history, trial.workload(), environment, load, application);
     }
 
@@ -128,6 +132,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         requireNone(costs.excessInstallations());
         servesWithoutItsLeader();
         servesThoughADiskHangs();
+        clients.remote().ifPresent(this::servesRemotely);
         clientsStop();
         converges();
         requireLittleLogging();
@@ -308,6 +313,11 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 .orElse(0);
     }
 
+    private void servesRemotely(Client remote) {
+        serves("the remote client gets no answer to a command", () -> remote.askRemotely(false));
+        serves("the remote client gets no answer to a query", () -> remote.askRemotely(true));
+    }
+
     private void clientsStop() {
         clients.stop();
         pass(environment.options().requestTimeout().plus(timeouts(2)));
@@ -319,16 +329,22 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         serves(peer, true);
     }
 
+    private void serves(PeerId peer, boolean isQuery) {
+        serves(
+                peer + " answers no " + (isQuery ? "query" : "command"),
+                () -> clients.first().ask(peer, isQuery));
+    }
+
     /**
      * Repeats a request until the replica answers it. The first attempts may fail because of messages from before the
      * end of the faults.
      */
-    private void serves(PeerId peer, boolean isQuery) {
+    private void serves(String otherwise, Supplier<CompletableFuture<Bytes>> request) {
         long deadline = Math.max(simulation.now(), settledAt) + timeToCatchUp().toNanos();
         boolean isServed = false;
         while (!isServed) {
-            require(simulation.now() < deadline, peer + " answers no " + (isQuery ? "query" : "command"));
-            var answer = clients.first().ask(peer, isQuery);
+            require(simulation.now() < deadline, otherwise);
+            var answer = request.get();
             simulation.runUntil(() -> answer.isDone() || hasFinding(), timeouts(10));
             isServed = answer.isDone() && !answer.isCompletedExceptionally();
             if (!isServed) {

@@ -1,0 +1,189 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.client;
+
+import com.google.protobuf.ByteString;
+import io.consenso.Health;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.Backup;
+import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.MemberReport;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
+
+/**
+ * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like those
+ * of {@link io.consenso.runtime.Replica}, and may take up to ten minutes. With TLS, all operations except those that read
+ * the status need the certificate of an administrator. Thread-safe.
+ */
+public final class Admin {
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private final Client client;
+    private final Duration timeout;
+
+    Admin(Client client, Duration timeout) {
+        this.client = client;
+        this.timeout = timeout;
+    }
+
+    /** Returns the state of the leader, or of another member while no leader is known. */
+    public CompletableFuture<MemberStatus> status() {
+        return status(Routes::any, timeout);
+    }
+
+    /** Returns the state of a member. Fails with {@code NotLeader} if it does not answer within this time. */
+    public CompletableFuture<MemberStatus> status(PeerId member, Duration within) {
+        return status(routes -> routes.member(member), within);
+    }
+
+    private CompletableFuture<MemberStatus> status(Calls.Target target, Duration within) {
+        return client.call(ClientRequest.newBuilder().setStatus(true), target, within, answer -> {
+            MemberReport report = answer.reply().getStatus();
+            return new MemberStatus(
+                    PeerId.of(report.getSelf()),
+                    report.getEngine(),
+                    Role.valueOf(report.getRole()),
+                    report.getEpoch(),
+                    report.getCommitIndex(),
+                    report.getAppliedIndex(),
+                    report.getSnapshotIndex(),
+                    MembershipCodec.decode(report.getMembership()),
+                    new Health(
+                            report.getLive(),
+                            report.hasProblem() ? Optional.of(report.getProblem()) : Optional.empty()));
+        });
+    }
+
+    /** Returns the members that the leader knows. */
+    public CompletableFuture<Membership> members() {
+        return status(Routes::leader, timeout).thenApply(MemberStatus::membership);
+    }
+
+    /** Changes the members. Derive the argument from {@link #members}. */
+    public CompletableFuture<Membership> changeMembership(Membership requested) {
+        return change(requested, false);
+    }
+
+    /** Changes the members although too few of the requested voters answer. */
+    public CompletableFuture<Membership> forceMembership(Membership requested) {
+        return change(requested, true);
+    }
+
+    private CompletableFuture<Membership> change(Membership requested, boolean isForced) {
+        return change(ClientRequest.newBuilder()
+                .setChange(ChangeRequest.newBuilder()
+                        .setMembership(MembershipCodec.toByteString(requested))
+                        .setForced(isForced)));
+    }
+
+    private CompletableFuture<Membership> change(ClientRequest.Builder request) {
+        return client.call(
+                request,
+                Routes::leader,
+                timeout,
+                answer -> MembershipCodec.decode(answer.reply().getValue()));
+    }
+
+    /** Takes back a member that runs with an empty storage, or with an old copy of its storage. */
+    public CompletableFuture<Membership> replaceStorage(PeerId member) {
+        return change(ClientRequest.newBuilder().setReplaceStorage(member.value()));
+    }
+
+    /** Hands leadership over. The future completes with this voter when it leads. */
+    public CompletableFuture<PeerId> transferLeadership(PeerId to) {
+        return client.call(ClientRequest.newBuilder().setTransferTo(to.value()), Routes::leader, timeout, answer -> to);
+    }
+
+    /** Takes a snapshot on a member. Returns the index of the last entry in it. */
+    public CompletableFuture<Long> checkpoint(PeerId member) {
+        return client.call(
+                ClientRequest.newBuilder().setCheckpoint(false),
+                routes -> routes.member(member),
+                timeout,
+                answer -> answer.reply().getChunk().getIndex());
+    }
+
+    /**
+     * Writes a backup that contains all commands that were acknowledged before this call. {@link Backup#restore} reads it.
+     * Does not close the stream. If the future fails, discard what was written and try again.
+     */
+    public CompletableFuture<Backup> backup(OutputStream out) {
+        return client.call(
+                        ClientRequest.newBuilder().setCheckpoint(true),
+                        Routes::leader,
+                        timeout,
+                        taken -> new Download(taken, out))
+                .thenCompose(Download::next);
+    }
+
+    /** Copies a snapshot, one chunk after the other. */
+    private final class Download {
+        private final PeerId source;
+        private final OutputStream out;
+        private final SnapshotRequest.Builder request;
+        private final CRC32C crc = new CRC32C();
+        private final CompletableFuture<Backup> done = new CompletableFuture<>();
+
+        Download(Calls.Answer taken, OutputStream out) {
+            this.out = out;
+            source = taken.member();
+            SnapshotChunk snapshot = taken.reply().getChunk();
+            request = SnapshotRequest.newBuilder()
+                    .setIndex(snapshot.getIndex())
+                    .setEpoch(snapshot.getEpoch())
+                    .setBytesMax(CHUNK_BYTES);
+        }
+
+        CompletableFuture<Backup> next() {
+            var unused = client.call(
+                            ClientRequest.newBuilder().setReadSnapshot(request),
+                            routes -> routes.member(source),
+                            timeout,
+                            Calls.Answer::reply)
+                    .whenComplete((reply, failure) -> {
+                        try {
+                            if (failure == null) {
+                                write(reply.getChunk(), reply.getValue());
+                            } else {
+                                done.completeExceptionally(failure);
+                            }
+                        } catch (IOException | RuntimeException e) {
+                            done.completeExceptionally(e);
+                        }
+                    });
+            return done;
+        }
+
+        private void write(SnapshotChunk chunk, ByteString data) throws IOException {
+            if (chunk.getGone()) {
+                throw new IOException(source + " has replaced the snapshot during the backup; try again");
+            }
+            Backup backup = new Backup(chunk.getIndex(), chunk.getLength(), chunk.getChecksum());
+            if (request.getOffset() == 0) {
+                backup.writeTo(out);
+            }
+            data.writeTo(out);
+            crc.update(data.asReadOnlyByteBuffer());
+            request.setOffset(request.getOffset() + data.size());
+            // The last request is for no data. It tells the member that the snapshot may be replaced.
+            if (!data.isEmpty()) {
+                var unused = next();
+            } else if ((int) crc.getValue() == backup.checksum()) {
+                done.complete(backup);
+            } else {
+                throw new IOException("the snapshot of " + source + " has a wrong checksum; try again");
+            }
+        }
+    }
+}

@@ -1,0 +1,252 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.runtime.proto.ClientCommands;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.ClientResult;
+import io.consenso.runtime.proto.ClientResults;
+import io.consenso.runtime.proto.OpenSession;
+import io.consenso.runtime.proto.OpenedSession;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/**
+ * The commands of a client that have no reply yet. A command gets its sequence number when it is first sent, and is
+ * never sent in another session. So the group applies it at most once. Client lane only.
+ */
+final class Commands {
+    /** The longest encoding of the length of a command. */
+    private static final int LENGTH_BYTES = 5;
+
+    private final Routes routes;
+    private final OpenSession open;
+    private final Backoff opening = Backoff.ofRequest();
+    private final Backoff inquiry = Backoff.ofRequest();
+    private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
+    private final TreeMap<Long, Pending> sent = new TreeMap<>();
+
+    /** Results that have arrived before those of earlier commands. */
+    private final Map<Long, ClientResult> early = new HashMap<>();
+
+    private Optional<PeerId> leader = Optional.empty();
+    private OpenedSession session = OpenedSession.getDefaultInstance();
+    private boolean isOpen;
+    private long openId;
+    private long usedAtNanos;
+    private long nextSequence = 1;
+    private int attempt;
+    private volatile long index;
+
+    record Pending(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {}
+
+    Commands(Routes routes, ClientOptions options, RandomGenerator random) {
+        this.routes = routes;
+        open = OpenSession.newBuilder()
+                .setNonceHigh(random.nextLong())
+                .setNonceLow(random.nextLong())
+                .setTtlMillis(options.sessionTtl().toMillis())
+                .build();
+    }
+
+    /** Returns a log index that includes all answered commands. Any thread. */
+    long index() {
+        return index;
+    }
+
+    boolean isIdle() {
+        return unsent.isEmpty() && sent.isEmpty();
+    }
+
+    void add(Pending command, long nowNanos) {
+        // The outcome of a command in an expired session would be unknown.
+        if (isIdle() && (!isOpen || (nowNanos - usedAtNanos) / 1_000_000 > open.getTtlMillis() / 2)) {
+            reopen();
+        }
+        unsent.add(command);
+    }
+
+    private void reopen() {
+        isOpen = false;
+        openId = routes.nextId();
+        opening.reset();
+    }
+
+    /** Sends what is due. */
+    void run(long nowNanos) {
+        if (!leader.equals(routes.leader())) {
+            leader = routes.leader();
+            reopen();
+        }
+        expire(nowNanos);
+        if (isIdle()) {
+            return;
+        }
+        if (leader.isEmpty()) {
+            routes.search(nowNanos);
+        } else if (isOpen) {
+            sendNew(nowNanos);
+            inquire(nowNanos);
+        } else if (opening.tryNow(nowNanos)) {
+            routes.send(leader.get(), ClientRequest.newBuilder().setId(openId).setOpen(open));
+            routes.search(nowNanos);
+        }
+    }
+
+    private void sendNew(long nowNanos) {
+        if (sent.isEmpty()) {
+            inquiry.restart(nowNanos);
+        }
+        long first = nextSequence;
+        for (Pending next = unsent.poll(); next != null; next = unsent.poll()) {
+            if (next.command().length() <= session.getCommandBytesMax()) {
+                sent.put(nextSequence++, next);
+            } else {
+                next.future()
+                        .completeExceptionally(new ConsensusException.TooLarge(
+                                "a command of " + next.command().length() + " bytes, at most "
+                                        + session.getCommandBytesMax() + " are accepted"));
+            }
+        }
+        sendFrom(first);
+    }
+
+    /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */
+    private void inquire(long nowNanos) {
+        if (!sent.isEmpty() && inquiry.tryNow(nowNanos)) {
+            send(nextSequence, List.of());
+            routes.search(nowNanos);
+        }
+    }
+
+    private void sendFrom(long first) {
+        List<ByteString> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Map.Entry<Long, Pending> next : sent.tailMap(first).entrySet()) {
+            Bytes command = next.getValue().command();
+            if (!batch.isEmpty() && bytes + command.length() + LENGTH_BYTES > session.getBatchBytesMax()) {
+                send(next.getKey() - batch.size(), batch);
+                batch.clear();
+                bytes = 0;
+            }
+            batch.add(UnsafeByteOperations.unsafeWrap(command.asByteBuffer()));
+            bytes += command.length() + LENGTH_BYTES;
+        }
+        if (!batch.isEmpty()) {
+            send(nextSequence - batch.size(), batch);
+        }
+    }
+
+    private void send(long first, List<ByteString> batch) {
+        ClientCommands.Builder commands = ClientCommands.newBuilder()
+                .setSession(session.getSession())
+                .setNonceHigh(open.getNonceHigh())
+                .setFloor(sent.firstKey())
+                .setFirstSequence(first)
+                .setAttempt(attempt)
+                .addAllCommands(batch);
+        routes.send(leader.orElseThrow(), ClientRequest.newBuilder().setCommands(commands));
+    }
+
+    private void resend(long nowNanos) {
+        attempt++;
+        inquiry.restart(nowNanos);
+        sendFrom(0);
+    }
+
+    void receive(PeerId from, ClientReply reply, long nowNanos) {
+        if (!leader.equals(Optional.of(from))) {
+            return;
+        }
+        boolean answersOpen = !isOpen && reply.getId() == openId;
+        if (reply.hasResults() && reply.getResults().getSession() == session.getSession()) {
+            onResults(reply.getResults(), nowNanos);
+        } else if (reply.hasReopen() && isOpen) {
+            reopen();
+        } else if (answersOpen && reply.hasOpened()) {
+            onOpened(reply.getOpened(), nowNanos);
+        } else if (answersOpen
+                && reply.getLocation().getLeads()
+                && !reply.getLocation().getNoSpace().isEmpty()) {
+            failUnsent(new ConsensusException.NoSpace(reply.getLocation().getNoSpace()));
+        }
+    }
+
+    private void onOpened(OpenedSession opened, long nowNanos) {
+        if (opened.getSession() != session.getSession()) {
+            finishBelow(nextSequence, "the session expired before the reply arrived");
+        }
+        session = opened;
+        isOpen = true;
+        usedAtNanos = nowNanos;
+        resend(nowNanos);
+    }
+
+    private void onResults(ClientResults results, long nowNanos) {
+        long highest = Math.max(index, results.getIndex());
+        index = highest;
+        int before = sent.size();
+        for (int i = 0; i < results.getResultsCount(); i++) {
+            if (sent.containsKey(results.getFirstSequence() + i)) {
+                early.put(results.getFirstSequence() + i, results.getResults(i));
+            }
+        }
+        finishBelow(results.getStoredFrom(), "applied, but its reply is no longer stored");
+        if (sent.size() < before) {
+            usedAtNanos = nowNanos;
+            inquiry.restart(nowNanos);
+        }
+        if (isOpen && results.hasIncompleteAttempt() && results.getIncompleteAttempt() == attempt) {
+            resend(nowNanos);
+        }
+    }
+
+    /** Completes the first commands as far as they have results. Those below this number fail if they have none. */
+    private void finishBelow(long sequence, String reason) {
+        while (!sent.isEmpty() && (sent.firstKey() < sequence || early.containsKey(sent.firstKey()))) {
+            ClientResult result = early.remove(sent.firstKey());
+            CompletableFuture<Bytes> future = sent.pollFirstEntry().getValue().future();
+            if (result == null) {
+                future.completeExceptionally(new ConsensusException.OutcomeUnknown(reason));
+            } else if (result.getRejected()) {
+                future.completeExceptionally(
+                        new ConsensusException.Rejected(result.getReply().toStringUtf8()));
+            } else {
+                future.complete(Bytes.wrap(result.getReply().toByteArray()));
+            }
+        }
+    }
+
+    private void expire(long nowNanos) {
+        while (!sent.isEmpty() && sent.firstEntry().getValue().deadlineNanos() <= nowNanos) {
+            finishBelow(sent.firstKey() + 1, "no reply from the group before the deadline");
+        }
+        while (!unsent.isEmpty() && unsent.element().deadlineNanos() <= nowNanos) {
+            unsent.remove().future().completeExceptionally(routes.unanswered());
+        }
+    }
+
+    private void failUnsent(ConsensusException failure) {
+        while (!unsent.isEmpty()) {
+            unsent.remove().future().completeExceptionally(failure);
+        }
+    }
+
+    void close(ConsensusException reason) {
+        finishBelow(nextSequence, "the client was closed before the reply arrived");
+        failUnsent(reason);
+    }
+}

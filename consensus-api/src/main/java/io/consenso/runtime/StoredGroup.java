@@ -1,0 +1,85 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.Bytes;
+import io.consenso.runtime.proto.RuntimeState;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Storage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads the data of a group from a storage that no node uses, for tools. Changes nothing. */
+public final class StoredGroup {
+    private static final long READ_BYTES = 1 << 20;
+
+    private final Log log;
+    private final SnapshotStore snapshots;
+
+    /** Selects a group that exists in the storage. */
+    public StoredGroup(Storage storage, String group) {
+        log = storage.log(group);
+        snapshots = storage.snapshots(group);
+    }
+
+    /**
+     * A decoded log entry.
+     *
+     * @param values the commands. In the other styles of replication, each decision or reply follows its command or update
+     */
+    public record Content(Entry entry, List<Bytes> values) {}
+
+    /** Returns the name of the engine that has written the log, or an empty text. */
+    public String engine() throws IOException {
+        return RuntimeState.parseFrom(log.hardState().orElse(Bytes.EMPTY).toArray())
+                .getEngineName();
+    }
+
+    /** Passes the entries from this index on to the action, in order. The last ones may be uncommitted. */
+    public void forEach(long from, Consumer<Content> action) throws IOException {
+        List<Entry> entries = log.entries(Math.max(from, log.firstIndex()), log.lastIndex() + 1, READ_BYTES);
+        while (!entries.isEmpty()) {
+            for (Entry entry : entries) {
+                action.accept(new Content(entry, values(entry)));
+            }
+            entries = log.entries(entries.get(entries.size() - 1).index() + 1, log.lastIndex() + 1, READ_BYTES);
+        }
+    }
+
+    private static List<Bytes> values(Entry entry) throws MalformedFrameException {
+        List<Bytes> values = new ArrayList<>();
+        if (entry.kind() == Entry.Kind.COMMANDS) {
+            for (CommandBlock block : EntryCodec.decode(entry.payload()).blocks()) {
+                for (LengthPrefixed reader = block.reader(); reader.hasNext(); ) {
+                    values.add(reader.next());
+                }
+            }
+        }
+        return values;
+    }
+
+    /** Reads the snapshot and the log. Throws if one of them is damaged, or if entries between them are missing. */
+    public void verify() throws IOException {
+        try {
+            Optional<SnapshotStore.Stored> snapshot = snapshots.latest();
+            if (snapshot.isPresent()) {
+                snapshots.open(snapshot.get()).close();
+            }
+            if (log.floor().index()
+                    > snapshot.map(stored -> stored.meta().index()).orElse(0L)) {
+                throw new IOException(
+                        "no snapshot contains the entries up to " + log.floor().index());
+            }
+            forEach(0, content -> {});
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}
