@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.client.Client;
 import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
@@ -50,6 +51,24 @@ public final class Coordination implements AutoCloseable {
     public static Coordination on(
             Replica replica, CoordinationMachine machine, CoordinationOptions options, Host host) {
         return on(GroupAccess.of(replica), machine, options, host);
+    }
+
+    /**
+     * Opens a client in a process that is not a member of the group. The process receives all commands of the group and
+     * keeps a copy of its state, which must fit into one frame of the transport. Do not close the remote client before
+     * {@link #closeAsync} has completed.
+     */
+    public static Coordination on(Client remote, CoordinationOptions options) {
+        return on(remote, options, Host.system());
+    }
+
+    /** Opens a client in a process that is not a member. The remote client must use the same host. */
+    public static Coordination on(Client remote, CoordinationOptions options, Host host) {
+        RemoteState state = new RemoteState(remote, host);
+        Coordination coordination = on(state.access(), state.machine(), options, host);
+        coordination.client.onEnd(state::stop);
+        state.poll();
+        return coordination;
     }
 
     static Coordination on(GroupAccess group, CoordinationMachine machine, CoordinationOptions options, Host host) {

@@ -264,6 +264,10 @@ final class CoordinationClient implements MachineObserver {
         return ended.copy();
     }
 
+    void onEnd(Runnable action) {
+        var unused = ended.thenRun(action);
+    }
+
     private void end() {
         synchronized (ending) {
             hasEnded = true;

@@ -21,6 +21,7 @@ import io.consenso.coordination.service.proto.QueueQuery;
 import io.consenso.coordination.service.proto.QueueReply;
 import io.consenso.coordination.service.proto.Refusal;
 import io.consenso.coordination.service.proto.RequestPlace;
+import io.consenso.coordination.service.proto.StateEnd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,7 @@ public final class CoordinationMachine implements StateMachine {
     private WaitQueues queues;
     private CountersAndMaps values;
     private long sequence;
+    private RecentCommands recent = new RecentCommands(0);
 
     /** Creates an empty state. */
     public CoordinationMachine() {
@@ -65,6 +67,7 @@ public final class CoordinationMachine implements StateMachine {
 
     @Override
     public synchronized Bytes apply(Command command) {
+        recent.add(command);
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
             apply(command, parsed(command.payload()), reply);
@@ -154,6 +157,7 @@ public final class CoordinationMachine implements StateMachine {
                 reply.setEntry(values.entry(
                         parsed.getEntry().getMap(), parsed.getEntry().getKey()));
             case QUEUE -> reply.setQueue(queue(parsed.getQueue()));
+            case CHANGES -> reply.setChanges(recent.changes(parsed.getChanges(), this::snapshot));
             case QUERY_NOT_SET -> reply.setDone(Done.getDefaultInstance());
         }
         return Bytes.wrap(reply.build().toByteArray());
@@ -171,14 +175,16 @@ public final class CoordinationMachine implements StateMachine {
 
     @Override
     public synchronized Snapshot snapshot() {
-        return new MachineSnapshot(queues, values, sequence);
+        return new MachineSnapshot(queues, values, sequence, recent.lastIndex());
     }
 
     @Override
     public synchronized void restore(InputStream in) throws IOException {
         WaitQueues newQueues = new WaitQueues(this::next, limits, observers);
         CountersAndMaps newValues = new CountersAndMaps(this::next, limits, observers);
-        sequence = MachineSnapshot.read(in, newQueues, newValues);
+        StateEnd end = MachineSnapshot.read(in, newQueues, newValues);
+        sequence = end.getSequence();
+        recent = new RecentCommands(end.getLastIndex());
         queues = newQueues;
         values = newValues;
         observers.restored();

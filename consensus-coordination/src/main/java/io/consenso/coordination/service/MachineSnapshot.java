@@ -23,10 +23,13 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
     private final List<QueueState> queues = new ArrayList<>();
     private final List<CounterState> counters = new ArrayList<>();
     private final List<EntryState> entries = new ArrayList<>();
-    private final long sequence;
+    private final StateEnd end;
 
-    MachineSnapshot(WaitQueues from, CountersAndMaps values, long sequence) {
-        this.sequence = sequence;
+    MachineSnapshot(WaitQueues from, CountersAndMaps values, long sequence, long lastIndex) {
+        end = StateEnd.newBuilder()
+                .setSequence(sequence)
+                .setLastIndex(lastIndex)
+                .build();
         from.holders.values().forEach(holder -> holders.add(toProto(holder)));
         from.queues.forEach((key, queue) -> queues.add(toProto(key, queue)));
         values.counters.forEach((name, value) -> counters.add(
@@ -66,14 +69,11 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
         for (EntryState entry : entries) {
             StateItem.newBuilder().setEntry(entry).build().writeDelimitedTo(out);
         }
-        StateItem.newBuilder()
-                .setEnd(StateEnd.newBuilder().setSequence(sequence))
-                .build()
-                .writeDelimitedTo(out);
+        StateItem.newBuilder().setEnd(end).build().writeDelimitedTo(out);
     }
 
-    /** Reads a snapshot into empty queues and maps. Returns the latest number of the sequence. */
-    static long read(InputStream in, WaitQueues queues, CountersAndMaps values) throws IOException {
+    /** Reads a snapshot into empty queues and maps. Returns its last item. */
+    static StateEnd read(InputStream in, WaitQueues queues, CountersAndMaps values) throws IOException {
         while (true) {
             StateItem item = StateItem.parseDelimitedFrom(in);
             if (item == null) {
@@ -87,7 +87,7 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
                             item.getCounter().getName(), item.getCounter().getValue());
                 case ENTRY -> values.restore(item.getEntry());
                 case END -> {
-                    return item.getEnd().getSequence();
+                    return item.getEnd();
                 }
                 case ITEM_NOT_SET ->
                     throw new IOException("the snapshot is from an unknown version of the coordination service");

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
 import io.consenso.coordination.election.Leadership;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationMachine;
@@ -13,7 +15,9 @@ import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.coordination.service.Grant;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.simulate.Guarantees.Phase;
+import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
@@ -31,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -52,6 +57,7 @@ final class RecipeTrial {
     private final Simulation simulation;
     private final SimulatedCluster<ComparedMachine> cluster;
     private final boolean isBusy;
+    private final boolean hasRemote;
     private final Guarantees guarantees;
     private final Map<Long, Integer> states = new HashMap<>();
     private final Map<PeerId, UserProcess> processes = new LinkedHashMap<>();
@@ -60,6 +66,7 @@ final class RecipeTrial {
         this.simulation = simulation;
         ReplicaOptions options = options(random);
         isBusy = random.nextInt(3) == 0;
+        hasRemote = !isBusy && random.nextBoolean();
         guarantees = new Guarantees(simulation, isBusy);
         cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, this::machine)
                 .options(
@@ -85,6 +92,7 @@ final class RecipeTrial {
     /** Returns options with small limits, so that snapshots are often taken and fetched, and sessions often expire. */
     private static ReplicaOptions options(RandomGenerator random) {
         return ReplicaOptions.builder()
+                .servesClients(true)
                 .requestTimeout(Duration.ofMillis(500 + random.nextInt(5_000)))
                 .sessionTtl(random.nextBoolean() ? Duration.ofHours(1) : Duration.ofSeconds(1 + random.nextInt(5)))
                 .snapshotEvery(1L << random.nextInt(9), 1 << 20, Duration.ofHours(1))
@@ -109,13 +117,27 @@ final class RecipeTrial {
                                         node.peer(),
                                         new UserProcess(
                                                 node,
-                                                replica,
-                                                machine,
+                                                opening(node, replica, machine),
                                                 guarantees,
                                                 simulation.random("users/" + node.peer() + incarnation)))),
                                 () -> begin(node, incarnation, machine));
             }
         });
+    }
+
+    /** In a third of the runs, the users of the first process do not use its replica, but a remote client. */
+    private Function<CoordinationOptions, Coordination> opening(
+            SimulatedNode node, Replica replica, CoordinationMachine machine) {
+        Host host = node.host();
+        if (!hasRemote || !node.peer().equals(cluster.peer(1))) {
+            return options -> Coordination.on(replica, machine, options, host);
+        }
+        Client remote = Client.open(
+                node.transport(),
+                "default",
+                ClientOptions.defaults().withRequestTimeout(Duration.ofMillis(1_500)),
+                host);
+        return options -> Coordination.on(remote, options, host);
     }
 
     private void runWithFaults() {

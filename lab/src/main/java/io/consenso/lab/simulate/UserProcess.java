@@ -9,7 +9,6 @@ import io.consenso.coordination.election.ReplicatedElection;
 import io.consenso.coordination.mutex.ReplicatedMutex;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationException;
-import io.consenso.coordination.service.CoordinationMachine;
 import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.coordination.service.FencedLock;
 import io.consenso.coordination.service.LeaderLatch;
@@ -18,7 +17,6 @@ import io.consenso.coordination.service.MapWatcher;
 import io.consenso.coordination.service.SharedMap;
 import io.consenso.coordination.service.VersionedValue;
 import io.consenso.lab.simulate.Guarantees.Phase;
-import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.time.Duration;
@@ -57,8 +55,7 @@ final class UserProcess {
     private final SimulatedNode node;
     private final int incarnation;
     private final Host host;
-    private final Replica replica;
-    private final CoordinationMachine machine;
+    private final Function<CoordinationOptions, Coordination> opening;
     private final Guarantees guarantees;
     private final RandomGenerator random;
     private final Host.Lane lane;
@@ -73,13 +70,11 @@ final class UserProcess {
 
     UserProcess(
             SimulatedNode node,
-            Replica replica,
-            CoordinationMachine machine,
+            Function<CoordinationOptions, Coordination> opening,
             Guarantees guarantees,
             RandomGenerator random) {
         this.node = node;
-        this.replica = replica;
-        this.machine = machine;
+        this.opening = opening;
         this.guarantees = guarantees;
         this.random = random;
         incarnation = node.incarnations();
@@ -184,8 +179,7 @@ final class UserProcess {
     }
 
     private Coordination open() {
-        Coordination opened = Coordination.on(
-                replica, machine, CoordinationOptions.of(node.peer()).withLease(LEASE), host);
+        Coordination opened = opening.apply(CoordinationOptions.of(node.peer()).withLease(LEASE));
         List<Long> versions = guarantees.newWatcher();
         opened.map("map").watchPrefix("", new MapWatcher() {
             @Override

@@ -1,0 +1,77 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.coordination.service;
+
+import com.google.protobuf.ByteString;
+import io.consenso.Command;
+import io.consenso.ReplicatedState;
+import io.consenso.coordination.service.proto.Changes;
+import io.consenso.coordination.service.proto.ChangesQuery;
+import io.consenso.coordination.service.proto.LoggedCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.Supplier;
+
+/** The last commands that a machine has applied, for {@link RemoteState}. Snapshots do not contain them. */
+final class RecentCommands {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int OVERHEAD_BYTES = 96;
+
+    private final ArrayDeque<LoggedCommand> commands = new ArrayDeque<>();
+    private long completeAfter;
+    private long lastIndex;
+    private long bytes;
+
+    RecentCommands(long lastIndex) {
+        this.lastIndex = lastIndex;
+        completeAfter = lastIndex;
+    }
+
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    void add(Command command) {
+        lastIndex = command.index();
+        commands.add(LoggedCommand.newBuilder()
+                .setIndex(lastIndex)
+                .setPayload(ByteString.copyFrom(command.payload().asByteBuffer()))
+                .build());
+        bytes += command.payload().length() + OVERHEAD_BYTES;
+        while (bytes > BYTES_MAX) {
+            LoggedCommand oldest = commands.remove();
+            bytes -= oldest.getPayload().size() + OVERHEAD_BYTES;
+            completeAfter = oldest.getIndex();
+        }
+    }
+
+    Changes.Builder changes(ChangesQuery query, Supplier<ReplicatedState.Snapshot> state) {
+        Changes.Builder changes = Changes.newBuilder().setLastIndex(lastIndex);
+        return query.hasAfter() && query.getAfter() >= completeAfter
+                ? changes.addAllCommands(after(query.getAfter()))
+                : changes.setSnapshot(encode(state.get()));
+    }
+
+    private Iterable<LoggedCommand> after(long index) {
+        ArrayDeque<LoggedCommand> later = new ArrayDeque<>();
+        for (Iterator<LoggedCommand> backwards = commands.descendingIterator(); backwards.hasNext(); ) {
+            LoggedCommand command = backwards.next();
+            if (command.getIndex() <= index) {
+                break;
+            }
+            later.addFirst(command);
+        }
+        return later;
+    }
+
+    private static ByteString encode(ReplicatedState.Snapshot state) {
+        try (ByteString.Output out = ByteString.newOutput()) {
+            state.writeTo(out);
+            return out.toByteString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
