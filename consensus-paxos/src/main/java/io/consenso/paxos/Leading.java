@@ -665,12 +665,15 @@ final class Leading extends Phase {
      */
     private long watermarkForWitnesses() {
         long watermark = Math.min(node().chosen(), node().durableChosen());
+        // A leader that has lost its vote is not asked after an election, so a voter must know as much.
+        long anywhere = node().isVoter() ? watermark : node().configurations().lastOfOldVoters();
         for (PeerId voter : node().otherVoters()) {
-            if (!node().isWitness(voter) && !isLate(voter)) {
-                watermark = Math.min(watermark, peer(voter).durablyKnown);
+            if (!node().isWitness(voter)) {
+                anywhere = Math.max(anywhere, peer(voter).durablyKnown);
+                watermark = isLate(voter) ? watermark : Math.min(watermark, peer(voter).durablyKnown);
             }
         }
-        return watermark;
+        return Math.min(watermark, anywhere);
     }
 
     /**
