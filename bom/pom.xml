@@ -52,6 +52,11 @@
         <artifactId>consensus-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -48,6 +48,7 @@ public record Status(
      * @param p50Micros the median, in microseconds
      * @param p99Micros the 99th percentile, in microseconds
      * @param maxMicros the maximum, in microseconds
+     * @param totalMicros the sum, in microseconds
      */
-    public record Latency(long count, long p50Micros, long p99Micros, long maxMicros) {}
+    public record Latency(long count, long p50Micros, long p99Micros, long maxMicros, long totalMicros) {}
 }

@@ -17,10 +17,12 @@ final class Histogram {
 
     private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
     private final AtomicLong maxMicros = new AtomicLong();
+    private final AtomicLong totalMicros = new AtomicLong();
 
     void recordNanos(long nanos) {
         long micros = Math.min(MICROS_MAX, Math.max(0, nanos / 1_000));
         counts.lazySet(bucket(micros), counts.get(bucket(micros)) + 1);
+        totalMicros.lazySet(totalMicros.get() + micros);
         if (micros > maxMicros.get()) {
             maxMicros.lazySet(micros);
         }
@@ -31,7 +33,8 @@ final class Histogram {
         for (int i = bucket(maxMicros.get()); i >= 0; i--) {
             total += counts.get(i);
         }
-        return new Status.Latency(total, percentile(total, 0.50), percentile(total, 0.99), maxMicros.get());
+        return new Status.Latency(
+                total, percentile(total, 0.50), percentile(total, 0.99), maxMicros.get(), totalMicros.get());
     }
 
     private long percentile(long total, double fraction) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class HistogramTest {
     @Test
     void isEmptyAtFirst() {
-        assertThat(new Histogram().latency()).isEqualTo(new Status.Latency(0, 0, 0, 0));
+        assertThat(new Histogram().latency()).isEqualTo(new Status.Latency(0, 0, 0, 0, 0));
     }
 
     @Test

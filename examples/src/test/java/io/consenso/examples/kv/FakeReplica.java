@@ -104,7 +104,7 @@ final class FakeReplica implements AutoCloseable {
 
     private static Status status() {
         Membership membership = Membership.of(List.of(PeerId.of("a")));
-        Status.Latency none = new Status.Latency(0, 0, 0, 0);
+        Status.Latency none = new Status.Latency(0, 0, 0, 0, 0);
         return new Status(
                 "fake",
                 Role.LEADER,

@@ -1,0 +1,120 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.micrometer;
+
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.Status;
+import io.consenso.runtime.Replica;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * Publishes the state of a replica. The names are the same for all engines. Reading them never waits for the disk or the
+ * state machine.
+ *
+ * <pre>{@code
+ * new ReplicaMetrics(replica, "orders", node.self()).bindTo(registry);
+ * }</pre>
+ */
+public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
+    private final Replica replica;
+    private final Tags tags;
+    private final List<Runnable> removals = new CopyOnWriteArrayList<>();
+
+    /** Creates meters with the tags {@code group} and {@code node}. */
+    public ReplicaMetrics(Replica replica, String group, PeerId node) {
+        this.replica = replica;
+        tags = Tags.of("group", group, "node", node.value());
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Meters meters = new Meters(registry);
+        meters.flag(
+                "live", "1 unless the replica has halted", one -> one.health().isLive());
+        meters.flag(
+                "ready",
+                "1 if the replica can answer requests",
+                one -> one.health().isReady());
+        meters.flag("leader", "1 if the replica leads", one -> one.status().role() == Role.LEADER);
+        meters.gauge("epoch", "Changes with each election", Status::epoch);
+        meters.gauge(
+                "voters",
+                "The voters of the group",
+                status -> status.membership().voters().size());
+        meters.gauge("commit.index", "The last committed entry", Status::commitIndex);
+        meters.gauge("applied.index", "The last applied entry", Status::appliedIndex);
+        meters.gauge("snapshot.index", "The last entry of the newest snapshot", Status::snapshotIndex);
+        meters.gauge("pending.requests", "Commands and queries without a reply", Status::pending);
+        meters.gauge("unsynced.bytes", "Entries that wait for the disk", Status::unsyncedBytes);
+        meters.counter("dropped.frames", "Frames that were invalid or found no room", Status::framesDropped);
+        meters.timer("fsync", "Synced writes of the node", Status::fsync);
+        meters.timer("apply", "Log entries in the state machine", Status::apply);
+    }
+
+    /** Removes the meters. Call it before you bind a new replica with the same tags. */
+    @Override
+    public void close() {
+        removals.forEach(Runnable::run);
+        removals.clear();
+    }
+
+    private final class Meters {
+        private static final String PREFIX = "consenso.";
+
+        private final MeterRegistry registry;
+
+        Meters(MeterRegistry registry) {
+            this.registry = registry;
+        }
+
+        void flag(String name, String description, Predicate<Replica> value) {
+            added(Gauge.builder(PREFIX + name, replica, one -> value.test(one) ? 1 : 0)
+                    .description(description)
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        void gauge(String name, String description, ToLongFunction<Status> value) {
+            added(Gauge.builder(PREFIX + name, replica, one -> (double) value.applyAsLong(one.status()))
+                    .description(description)
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        void counter(String name, String description, ToLongFunction<Status> value) {
+            added(FunctionCounter.builder(PREFIX + name, replica, one -> (double) value.applyAsLong(one.status()))
+                    .description(description)
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        void timer(String name, String description, Function<Status, Status.Latency> value) {
+            added(FunctionTimer.builder(
+                            PREFIX + name,
+                            replica,
+                            one -> value.apply(one.status()).count(),
+                            one -> (double) value.apply(one.status()).totalMicros(),
+                            TimeUnit.MICROSECONDS)
+                    .description(description)
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        private void added(Meter meter) {
+            removals.add(() -> registry.remove(meter));
+        }
+    }
+}

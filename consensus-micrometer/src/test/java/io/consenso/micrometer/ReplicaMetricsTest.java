@@ -1,0 +1,74 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.PeerId;
+import io.consenso.raft.Raft;
+import io.consenso.testkit.machine.RegisterMachine;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.Simulation;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ReplicaMetricsTest {
+    private final Simulation simulation = new Simulation(1);
+    private final SimulatedCluster<?> cluster = SimulatedCluster.of(simulation, Raft.engine(), 3, RegisterMachine::new)
+            .start();
+    private final PeerId leader = cluster.awaitLeader(Duration.ofSeconds(10));
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ReplicaMetrics metrics =
+            new ReplicaMetrics(cluster.replica(leader).orElseThrow(), "g", leader);
+
+    ReplicaMetricsTest() {
+        metrics.bindTo(registry);
+    }
+
+    @AfterEach
+    void close() {
+        simulation.close();
+    }
+
+    private List<Double> values(String... names) {
+        return Stream.of(names)
+                .map(name -> registry.get("consenso." + name)
+                        .tag("node", leader.value())
+                        .gauge()
+                        .value())
+                .toList();
+    }
+
+    @Test
+    void theMetersFollowTheReplicaUntilTheyAreClosed() {
+        assertThat(values("live", "ready", "leader", "voters")).containsExactly(1.0, 1.0, 1.0, 3.0);
+        assertThat(registry.get("consenso.fsync").functionTimer().mean(TimeUnit.MILLISECONDS))
+                .isBetween(0.01, 100.0);
+
+        cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);
+        simulation.run(Duration.ofSeconds(5));
+        assertThat(values("live", "ready", "leader")).containsExactly(1.0, 0.0, 0.0);
+
+        metrics.close();
+        assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void theDashboardUsesOnlyMetricsThatExist() throws IOException {
+        String dashboard = Files.readString(Path.of("grafana-dashboard.json"));
+        assertThat(Pattern.compile("consenso_\\w+").matcher(dashboard).results().map(MatchResult::group))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(registry.scrape()).contains("\n" + name + "{"));
+    }
+}
