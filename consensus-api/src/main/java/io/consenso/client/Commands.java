@@ -221,6 +221,9 @@ final class Commands {
             CompletableFuture<Bytes> future = sent.pollFirstEntry().getValue().future();
             if (result == null) {
                 future.completeExceptionally(new ConsensusException.OutcomeUnknown(reason));
+            } else if (result.getTooLong()) {
+                future.completeExceptionally(
+                        new ConsensusException.OutcomeUnknown("applied, but its reply is longer than a frame"));
             } else if (result.getRejected()) {
                 future.completeExceptionally(
                         new ConsensusException.Rejected(result.getReply().toStringUtf8()));

@@ -52,8 +52,8 @@ final class Routes {
 
     /** Returns the leader, or another replica with a state machine. */
     Optional<PeerId> any() {
-        return leader.or(() -> find(location -> location.getReady() && !location.getWitness()))
-                .or(() -> find(location -> !location.getWitness()));
+        return leader.or(() -> find(location -> location.getReady() && location.getHasState()))
+                .or(() -> find(Location::getHasState));
     }
 
     private Optional<PeerId> find(Predicate<Location> condition) {

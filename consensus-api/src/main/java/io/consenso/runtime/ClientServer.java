@@ -37,13 +37,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
 final class ClientServer implements Transport.Receiver {
     /** A client repeats a request if the reply is lost. This many changes are then not executed again. */
-    private static final int FINISHED_MAX = 64;
+    private static final int FINISHED_MAX = 1_024;
 
-    private static final int REPLY_OVERHEAD_BYTES = 64;
+    private static final int CALL_OVERHEAD_BYTES = 512;
 
     private final Replica.Parts parts;
     private final Replica replica;
@@ -52,6 +53,7 @@ final class ClientServer implements Transport.Receiver {
     private final SnapshotServer snapshots;
     private final Map<Call, CompletableFuture<ClientReply>> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Call> finished = new ArrayDeque<>();
+    private final AtomicLong callBytes = new AtomicLong();
 
     private record Call(PeerId client, long id) {}
 
@@ -95,6 +97,10 @@ final class ClientServer implements Transport.Receiver {
         return loop.progress().role() == Role.LEADER;
     }
 
+    private boolean acceptsCommands() {
+        return leads() && loop.spaceRefusal().isEmpty();
+    }
+
     private ClientReply.Builder location() {
         Progress progress = loop.progress();
         Location.Builder location = Location.newBuilder()
@@ -103,7 +109,7 @@ final class ClientServer implements Transport.Receiver {
                 .setEpoch(progress.epoch())
                 .setNoSpace(loop.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
-                .setWitness(progress.role() == Role.WITNESS);
+                .setHasState(progress.role() != Role.WITNESS && loop.fault().isEmpty());
         for (PeerId member : progress.membership().members().keySet()) {
             parts.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));
         }
@@ -111,7 +117,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private void open(PeerId from, ClientRequest request) {
-        if (!leads() || loop.spaceRefusal().isPresent()) {
+        if (!acceptsCommands()) {
             sessions.send(from, location().setId(request.getId()));
             return;
         }
@@ -124,7 +130,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private void order(PeerId from, ClientCommands sent) throws MalformedFrameException {
-        if (!leads() || !sessions.isOwner(from, sent)) {
+        if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
             sessions.askToReopen(from);
             return;
         }
@@ -147,14 +153,22 @@ final class ClientServer implements Transport.Receiver {
 
     /** Executes a request, unless it repeats one that is in progress or a recent change. */
     private void call(Call call, ClientRequest request) {
+        if (callBytes.get() >= parts.options().pendingBytesMax()) {
+            // The client repeats it.
+            return;
+        }
         CompletableFuture<ClientReply> result = new CompletableFuture<>();
         CompletableFuture<ClientReply> earlier = calls.putIfAbsent(call, result);
         if (earlier == null) {
+            // The request and a copy of the query.
+            long bytes = 2L * request.getSerializedSize() + CALL_OVERHEAD_BYTES;
+            callBytes.addAndGet(bytes);
             var unused = execute(call.client(), request)
                     .exceptionally(failure -> failure(failure, request))
                     .thenAccept(reply -> {
                         result.complete(reply.setId(call.id()).build());
-                        finish(call, isChange(request));
+                        callBytes.addAndGet(-bytes);
+                        finish(call, isChange(request) && parts.transport().mayAdminister(call.client()));
                         sessions.send(call.client(), reply);
                     });
         } else if (earlier.isDone()) {
@@ -265,7 +279,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private ClientReply.Builder value(Bytes value) {
-        if (value.length() > parts.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES) {
+        if (!sessions.fitsFrame(value)) {
             throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
         }
         return ClientReply.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(value.asByteBuffer()));

@@ -10,10 +10,9 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,7 +41,7 @@ final class Ordering {
     private boolean isProposed;
 
     /** The last state that the owner of each session has reported. */
-    private final Map<Long, Received> received = new HashMap<>();
+    private final TreeMap<Long, Received> received = new TreeMap<>();
 
     /**
      * The received commands of a session.
@@ -91,6 +90,10 @@ final class Ordering {
             }
             return;
         }
+        if (received.size() > Sessions.SESSIONS_MAX) {
+            // The oldest session has probably expired. If not, some of its commands may be logged in vain.
+            received.pollFirstEntry();
+        }
         Received before = received.getOrDefault(block.session(), new Received(block.first(), false, 0));
         long floor = Math.max(before.floor(), block.floor());
         boolean isGap = block.first() > before.next() && floor <= before.next();
@@ -106,6 +109,10 @@ final class Ordering {
             received.put(block.session(), new Received(isGap ? before.next() : block.first(), true, floor));
             enqueue(block.with(end, Bytes.EMPTY));
         }
+    }
+
+    boolean isFull() {
+        return forwardedBytes >= parts.options().pendingBytesMax();
     }
 
     private void enqueue(CommandBlock block) {

@@ -25,10 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class RemoteSessions {
     private static final int RESULT_OVERHEAD_BYTES = 16;
+    private static final int REPLY_OVERHEAD_BYTES = 128;
 
     private final Replica.Parts parts;
     private final Map<OpenSession, Opening> opening = new ConcurrentHashMap<>();
     private final Map<Long, Owner> owners = new ConcurrentHashMap<>();
+
+    /** Loop lane only. */
+    private boolean wasRefusing;
 
     private record Opening(PeerId client, long requestId) {}
 
@@ -38,8 +42,10 @@ final class RemoteSessions {
         this.parts = parts;
     }
 
-    /** Answers the request when the log has opened this session. */
+    /** Answers the request when the log has opened this session. A client has one session at a time. */
     void awaitOpening(PeerId client, long requestId, OpenSession request) {
+        opening.values().removeIf(waiting -> waiting.client().equals(client));
+        owners.values().removeIf(owner -> owner.client().equals(client) && owner.nonceHigh() != request.getNonceHigh());
         opening.put(request, new Opening(client, requestId));
     }
 
@@ -100,10 +106,29 @@ final class RemoteSessions {
                 bytes = 0;
             }
             bytes += more;
-            results.addResults(ClientResult.newBuilder()
-                    .setReply(UnsafeByteOperations.unsafeWrap(reply.bytes().asByteBuffer()))
-                    .setRejected(reply.isRejection()));
+            results.addResults(result(reply));
         }
+    }
+
+    private ClientResult.Builder result(Reply reply) {
+        ClientResult.Builder result = ClientResult.newBuilder().setRejected(reply.isRejection());
+        return fitsFrame(reply.bytes())
+                ? result.setReply(UnsafeByteOperations.unsafeWrap(reply.bytes().asByteBuffer()))
+                : result.setTooLong(true);
+    }
+
+    boolean fitsFrame(Bytes value) {
+        return value.length() <= parts.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
+    }
+
+    /** Tells the clients when this replica stops accepting commands. A leader still sends results. Loop lane. */
+    void follow(boolean isLeader, boolean isRefusing) {
+        if (!isLeader) {
+            endAll();
+        } else if (isRefusing && !wasRefusing) {
+            owners.values().forEach(owner -> askToReopen(owner.client()));
+        }
+        wasRefusing = isRefusing;
     }
 
     /** Tells the owner that this replica accepts no more commands for the session. */

@@ -235,7 +235,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     /** Adds valid commands of a remote client to the next entry, if this replica leads. Any thread. */
     void order(CommandBlock block) {
         input(block.size(), () -> {
-            if (progress.role() == Role.LEADER) {
+            if (progress.role() == Role.LEADER && !ordering.isFull()) {
                 ordering.add(block);
             }
         });
@@ -521,9 +521,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 && !log.tail().isFullWith(0)) {
             wake();
         }
-        if (progress.role() != Role.LEADER || space.refusal().isPresent()) {
-            requests.remote().endAll();
-        }
+        requests.remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, now);
         changes.follow(progress, now);
         if (progress.commitIndex() > handedToApply) {
@@ -600,6 +598,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private void receive(PeerId from, Bytes frame) {
         try {
             Envelope envelope = Envelope.parse(frame);
+            if (envelope.isFor(log.stored().storageId())) {
+                log.requireComplete(from, envelope.disks().seenCount());
+            }
             if (formation.accepts(from, envelope)) {
                 versions.heard(from, envelope.version());
                 dispatch(from, envelope);
@@ -636,7 +637,6 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         sleep.onFrame(from, envelope.kind(), progress, parts.host().nanoTime());
         switch (envelope.kind()) {
             case ENGINE -> {
-                log.requireComplete(from, envelope.disks().seenCount());
                 log.stored()
                         .counts()
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());

@@ -235,4 +235,52 @@ class RemoteClientTest extends ReplicaTest {
             throw new UncheckedIOException(e);
         }
     }
+
+    @Test
+    void aCommandThatIsWrittenToTheReserveGetsItsReply() {
+        PeerId only = start(1);
+        execute("first");
+        node(only).disk().lowOnSpace(true);
+
+        assertThat(execute("in the reserve")).isEqualTo(2);
+        assertThat(failureOf(submit("refused"))).isInstanceOf(ConsensusException.NoSpace.class);
+    }
+
+    @Test
+    void aLocalQueryAvoidsAHaltedMember() {
+        start(3);
+        node(cluster.peer(1)).disk().full(true);
+        propose(cluster.peer(2), "a");
+        cluster.crash(cluster.peer(3));
+        run(5_000);
+
+        assertThat(cluster.await(remotely(open -> open.query(Bytes.EMPTY, ReadMode.LOCAL)), SOON)
+                        .toLong())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void theQueriesOfClientsHoldALimitedNumberOfBytes() {
+        options.pendingMax(1_000, 100_000);
+        PeerId only = start(1);
+        for (int i = 0; i < 100; i++) {
+            var unused = remotely(open -> open.query(Bytes.wrap(new byte[10_000]), ReadMode.atLeast(1_000)));
+        }
+        run(1_000);
+
+        assertThat(cluster.status(only).pending()).isBetween(1, 11);
+    }
+
+    @Test
+    void aReplyThatIsLongerThanAFrameDoesNotDelayTheNextOnes() {
+        PeerId only = start(1);
+        simulation.network().frameBytesMax(10_000);
+        hooks(only).reply = reply -> reply.toLong() == 1 ? Bytes.wrap(new byte[20_000]) : reply;
+        var first = submit("a");
+        var second = submit("b");
+        run(1_000);
+
+        assertThat(second).isCompleted();
+        assertThat(failureOf(first)).hasMessageContaining("longer than a frame");
+    }
 }

@@ -272,4 +272,21 @@ class ReplicaLostDiskTest extends ReplicaTest {
 
         assertThat(cluster.halted()).containsOnlyKeys(leader);
     }
+
+    @Test
+    void aCopyFromBeforeTheReplicaHasJoinedIsDetected() {
+        prepare(4, 1);
+        PeerId leader = cluster.voters(peer -> List.of(N1, N2, N3))
+                .joining(List.of(N4))
+                .start()
+                .awaitLeader(SOON);
+        SimulatedDisk.Image empty = node(N4).disk().image();
+        cluster.await(cluster.changeMembership(leader, members -> members.withVoter(N4, "")), SOON);
+        cluster.crash(N4);
+        node(N4).disk().rollBack(empty);
+
+        restart(N4);
+
+        runUntil(() -> cluster.isHalted(N4));
+    }
 }
