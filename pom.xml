@@ -33,11 +33,13 @@
     <module>bom</module>
     <module>consensus-api</module>
     <module>consensus-testkit</module>
+    <module>consensus-storage-rocksdb</module>
     <module>consensus-raft</module>
     <module>consensus-paxos</module>
     <module>consensus-transport-netty</module>
-    <module>consensus-storage-rocksdb</module>
     <module>consensus-coordination</module>
+    <module>consensus-micrometer</module>
+    <module>cli</module>
     <module>examples</module>
     <module>lab</module>
   </modules>
@@ -76,6 +78,8 @@
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
+    <micrometer.version>1.17.2</micrometer.version>
+    <gson.version>2.15.0</gson.version>
     <jedis.version>8.0.2</jedis.version>
     <!-- The last version that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -118,6 +122,11 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -210,6 +219,21 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-core</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

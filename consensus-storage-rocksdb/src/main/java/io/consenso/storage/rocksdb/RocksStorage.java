@@ -135,6 +135,41 @@ public final class RocksStorage implements Storage {
         return open(directory, self, RocksOptions.defaults());
     }
 
+    /** Opens the directory of any peer and cluster, for tools. Throws {@link IOException} if it is no storage. */
+    public static RocksStorage openExisting(Path directory) throws IOException {
+        Identity found = Identity.read(directory)
+                .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
+        return open(
+                directory,
+                found.self(),
+                RocksOptions.builder().cluster(found.clusterId()).build());
+    }
+
+    /** Throws {@link IOException} if the directory is in use, or has never been a storage. It may be damaged. */
+    public static void requireClosed(Path directory) throws IOException {
+        if (!Files.exists(directory.resolve("STORAGE")) && !Files.exists(directory.resolve("MARK"))) {
+            throw new IOException(directory + " is not the directory of a node");
+        }
+        DirectoryLock.acquire(directory).close();
+    }
+
+    /**
+     * Moves all data of a closed storage to a new subdirectory and returns it. The next opening creates an empty storage.
+     * After a crash in between, it is refused.
+     */
+    @SuppressWarnings("try") // the lock is only held
+    public static Path moveAside(Path directory) throws IOException {
+        try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
+            Path aside = Files.createDirectory(directory.resolve("damaged-" + System.currentTimeMillis()));
+            for (String name : List.of("STORAGE", "log", "snapshots", "MARK")) {
+                if (Files.exists(directory.resolve(name))) {
+                    Files.move(directory.resolve(name), aside.resolve(name));
+                }
+            }
+            return aside;
+        }
+    }
+
     private Recovery.Found recover(Recovery recovery, List<Segment> segments) throws IOException {
         try {
             return recovery.read(segments, mark.sequence());
@@ -190,6 +225,11 @@ public final class RocksStorage implements Storage {
     /** Returns how many times this storage has been opened, including this time. */
     public long incarnation() {
         return identity.incarnation();
+    }
+
+    /** Returns the names of the groups, sorted. */
+    public List<String> groups() {
+        return groups.keySet().stream().sorted().toList();
     }
 
     /** Returns the peer that owns this storage. */

@@ -1,0 +1,103 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import java.nio.file.FileSystemException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The command line. After an error it prints one line. */
+@Command(
+        name = "consenso",
+        description = "Inspects and changes a Consenso group. The offline commands need a stopped node.",
+        subcommands = {
+            StatusCommand.class,
+            StatusCommand.Watch.class,
+            GroupCommand.Members.class,
+            GroupCommand.Add.class,
+            GroupCommand.Promote.class,
+            GroupCommand.Remove.class,
+            GroupCommand.ReplaceDisk.class,
+            GroupCommand.Transfer.class,
+            GroupCommand.Snapshot.class,
+            GroupCommand.TakeBackup.class,
+            DirectoryCommand.Restore.class,
+            DirectoryCommand.Verify.class,
+            DirectoryCommand.Dump.class,
+            DirectoryCommand.Repair.class,
+            RecoverCommand.class,
+            AutoComplete.GenerateCompletion.class
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:done",
+            "1:failed or refused; status: no leader",
+            "2:wrong options",
+            "3:the change may still take effect",
+            "4:status: there is a leader, but a member is not ready"
+        },
+        footer =
+                "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER and CONSENSO_TLS%nreplace the options with these names.")
+public final class Consenso {
+    static final int FAILED = 1;
+    static final int USAGE = 2;
+    static final int UNKNOWN = 3;
+    static final int DEGRADED = 4;
+
+    private static final Set<String> FROM_ENVIRONMENT = Set.of("--at", "--group", "--cluster", "--tls");
+
+    private Consenso() {}
+
+    /** Runs the command and exits. */
+    public static void main(String[] args) {
+        System.exit(commandLine(System.getenv()).execute(args.length == 0 ? new String[] {"--help"} : args));
+    }
+
+    static CommandLine commandLine(Map<String, String> environment) {
+        CommandLine line = new CommandLine(new Consenso());
+        addHelp(line);
+        line.getSubcommands().values().forEach(Consenso::addHelp);
+        return line.registerConverter(PeerId.class, PeerId::of)
+                .setDefaultValueProvider(argument ->
+                        argument instanceof OptionSpec option && FROM_ENVIRONMENT.contains(option.longestName())
+                                ? environment.get("CONSENSO_"
+                                        + option.longestName().substring(2).toUpperCase(Locale.ROOT))
+                                : null)
+                .setParameterExceptionHandler((e, arguments) -> report(e, e.getCommandLine()))
+                .setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
+    }
+
+    private static void addHelp(CommandLine command) {
+        if (command.getCommandSpec().findOption("--help") == null) {
+            command.getCommandSpec()
+                    .addOption(OptionSpec.builder("-h", "--help")
+                            .usageHelp(true)
+                            .description("Shows this text.")
+                            .build());
+        }
+    }
+
+    private static int report(Throwable failure, CommandLine command) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return report(failure.getCause(), command);
+        }
+        String message = failure instanceof FileSystemException || failure.getMessage() == null
+                ? failure.toString()
+                : failure.getMessage();
+        command.getErr().println("consenso: " + message);
+        if (failure instanceof ConsensusException.OutcomeUnknown) {
+            return UNKNOWN;
+        }
+        return failure instanceof IllegalArgumentException || failure instanceof CommandLine.ParameterException
+                ? USAGE
+                : FAILED;
+    }
+}

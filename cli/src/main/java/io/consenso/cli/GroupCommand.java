@@ -1,0 +1,219 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.client.Admin;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.runtime.Backup;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullUnmarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command for a running group. */
+@NullUnmarked // picocli fills the fields
+abstract class GroupCommand extends PrintingCommand {
+    @Option(
+            names = "--at",
+            required = true,
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "Where any member listens for its peers.")
+    private List<String> addresses;
+
+    @Option(
+            names = "--timeout",
+            defaultValue = "10",
+            paramLabel = "SECONDS",
+            description = "How long to look for the leader; 10 by default.")
+    private int timeoutSeconds;
+
+    @Mixin
+    private NetworkOptions network;
+
+    record MemberRow(String id, String kind, String address) {}
+
+    abstract int run(Admin admin) throws IOException, InterruptedException;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ClientOptions options = ClientOptions.defaults().withRequestTimeout(Duration.ofSeconds(timeoutSeconds));
+        try (NettyTransport transport = network.bind(NettyOptions.client(addresses));
+                Client client = Client.open(transport, network.group, options)) {
+            return run(client.admin());
+        }
+    }
+
+    int printMembers(CompletableFuture<Membership> result) {
+        Membership members = result.join();
+        List<MemberRow> rows = members.members().keySet().stream()
+                .map(id -> new MemberRow(
+                        id.value(), kind(members, id), members.member(id).address()))
+                .toList();
+        return print(
+                table(rows.stream()
+                        .map(row -> List.of(row.id(), row.kind(), row.address()))
+                        .toList()),
+                rows);
+    }
+
+    private static String kind(Membership members, PeerId id) {
+        if (members.isVoter(id)) {
+            return members.isWitness(id) ? "witness" : "voter";
+        }
+        return members.learners().contains(id) ? "learner" : "joining";
+    }
+
+    private static Membership membersWith(PeerId id, Admin admin) {
+        Membership members = admin.members().join();
+        if (!members.contains(id)) {
+            throw new IllegalStateException(id + " is not a member of " + members);
+        }
+        return members;
+    }
+
+    @Command(name = "members", description = "Lists the members.")
+    static final class Members extends GroupCommand {
+        @Override
+        int run(Admin admin) {
+            return printMembers(admin.members());
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(
+            name = "add",
+            description = "Adds a replica that was started with join, or changes the address of a member.")
+    static final class Add extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The replica.")
+        private PeerId id;
+
+        @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Where it listens for its peers.")
+        private String address;
+
+        @Option(
+                names = "--as",
+                defaultValue = "voter",
+                paramLabel = "KIND",
+                description = "voter (default), learner or witness.")
+        private String kind;
+
+        @Override
+        int run(Admin admin) {
+            Membership now = admin.members().join();
+            Membership next = switch (kind) {
+                case "voter" -> now.withVoter(id, address);
+                case "learner" -> now.withLearner(id, address);
+                case "witness" -> now.withWitness(id, address);
+                default -> throw new IllegalArgumentException("--as is voter, learner or witness, not '" + kind + "'");
+            };
+            return printMembers(admin.changeMembership(next));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "promote", description = "Makes a learner a voter.")
+    static final class Promote extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The learner.")
+        private PeerId id;
+
+        @Override
+        int run(Admin admin) {
+            Membership now = membersWith(id, admin);
+            return printMembers(
+                    admin.changeMembership(now.withVoter(id, now.member(id).address())));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "remove", description = "Removes a member, which may be down.")
+    static final class Remove extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The member.")
+        private PeerId id;
+
+        @Option(names = "--force", description = "Begins although too few of the other voters answer.")
+        private boolean isForced;
+
+        @Override
+        int run(Admin admin) {
+            Membership next = membersWith(id, admin).without(id);
+            return printMembers(isForced ? admin.forceMembership(next) : admin.changeMembership(next));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "replace-disk", description = "Takes back a member that runs with an empty or an old directory.")
+    static final class ReplaceDisk extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The member.")
+        private PeerId id;
+
+        @Override
+        int run(Admin admin) {
+            return printMembers(admin.replaceStorage(id));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "transfer", description = "Hands leadership over.")
+    static final class Transfer extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The voter that should lead.")
+        private PeerId id;
+
+        @Override
+        int run(Admin admin) {
+            admin.transferLeadership(id).join();
+            return print(id + " leads", Map.of("leader", id.value()));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "snapshot", description = "Takes a snapshot on a member, which shortens its log.")
+    static final class Snapshot extends GroupCommand {
+        @Parameters(index = "0", paramLabel = "ID", description = "The member.")
+        private PeerId id;
+
+        @Override
+        int run(Admin admin) {
+            long index = admin.checkpoint(id).join();
+            return print(id + " has a snapshot up to entry " + index, Map.of("index", index));
+        }
+    }
+
+    @NullUnmarked // picocli fills the fields
+    @Command(name = "backup", description = "Writes the state of the group to a file.")
+    static final class TakeBackup extends GroupCommand {
+        @Parameters(paramLabel = "FILE", description = "Is replaced only when the new backup is complete.")
+        private Path file;
+
+        @Override
+        int run(Admin admin) throws IOException {
+            Path partial = Path.of(file + ".partial");
+            try {
+                Backup backup;
+                try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+                    backup = admin.backup(out).join();
+                    out.getFD().sync();
+                }
+                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+                return print(file + " has the state up to entry " + backup.index(), backup);
+            } finally {
+                Files.deleteIfExists(partial);
+            }
+        }
+    }
+}
