@@ -43,6 +43,18 @@
       <artifactId>consensus-coordination</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -5,8 +5,6 @@
       <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Jedis warns that it falls back to version 2 of the protocol, which is all that is spoken here. -->
-  <logger name="redis.clients" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

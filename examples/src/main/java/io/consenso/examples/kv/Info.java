@@ -89,7 +89,7 @@ final class Info {
 
     private static Map<String, Object> keyspace(@Nullable Reply digest) {
         List<Long> parts = numbers(digest);
-        return parts.isEmpty() || parts.get(2) == 0 ? Map.of() : Map.of("db0", "keys=" + parts.get(2) + ",expires=0");
+        return parts.isEmpty() || parts.get(2) == 0 ? Map.of() : Map.of("db0", "keys=" + parts.get(2));
     }
 
     private static List<Long> numbers(@Nullable Reply digest) {

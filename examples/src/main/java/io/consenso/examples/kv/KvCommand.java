@@ -36,6 +36,10 @@ record KvCommand(Op op, List<Bytes> args) {
         DBSIZE(5, true),
         /** No arguments. Returns the digest, the index of the last command and the number of keys. */
         DIGEST(6, true),
+        /** pattern. */
+        KEYS(7, true),
+        /** pattern, cursor, count. */
+        SCAN(8, true),
         /** key, value; then an optional {@link SetMode} and the expected value. */
         SET(32, false),
         /** key, value. */
@@ -51,7 +55,17 @@ record KvCommand(Op op, List<Bytes> args) {
         /** key, value, key, value... */
         MSET(38, false),
         /** No arguments. */
-        FLUSHALL(39, false);
+        FLUSHALL(39, false),
+        /** milliseconds to live; then the arguments of SET, with a mode. */
+        SET_EXPIRING(40, false),
+        /** key, milliseconds to live. */
+        EXPIRE(41, false),
+        /** key. */
+        PERSIST(42, false),
+        /** key, milliseconds per unit of the result. A command, because a query does not know the time. */
+        TTL(43, false),
+        /** No arguments. Only advances the time. */
+        TICK(44, false);
 
         private static final Map<Integer, Op> BY_TAG = new HashMap<>();
 

@@ -13,10 +13,12 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
+import io.consenso.transport.netty.TlsOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,36 +47,36 @@ final class KvNode implements Closeable {
     /**
      * The settings of a node.
      *
-     * @param id the id of the node
-     * @param peers the addresses of all nodes, including this one
-     * @param listen the address where this node listens for the others
+     * @param network the id of the node, the addresses of all nodes, and TLS
      * @param resp the address where it listens for clients
+     * @param http the address for metrics and health checks
      * @param data the directory of the node
      * @param engine the consensus engine
      * @param reads the default mode of reads
      * @param replica the options of the replica
-     * @param fsync whether writes wait for the disk
+     * @param storage the options of the storage
      * @param formWithout the nodes that a new cluster does not wait for
      * @param witnesses the nodes that vote but store no data
      * @param replaceLostStorage whether the node may start with an empty directory after its data was lost
-     * @param join whether the node joins an existing cluster, with only its own address in {@code peers}
+     * @param join whether the node joins an existing cluster, with only its own address among the peers
+     * @param isSwitched whether standard input can cut the node off from the others
      */
     record Settings(
-            String id,
-            Map<String, InetSocketAddress> peers,
-            InetSocketAddress listen,
+            NettyOptions network,
             InetSocketAddress resp,
+            Optional<InetSocketAddress> http,
             Path data,
             EngineFactory<?> engine,
             ReadMode reads,
             ReplicaOptions replica,
-            boolean fsync,
+            RocksOptions storage,
             List<String> formWithout,
             List<String> witnesses,
             boolean replaceLostStorage,
-            boolean join) {
+            boolean join,
+            boolean isSwitched) {
         Settings {
-            peers = Map.copyOf(peers);
+
             formWithout = List.copyOf(formWithout);
             witnesses = List.copyOf(witnesses);
         }
@@ -92,25 +95,26 @@ final class KvNode implements Closeable {
 
     private void startParts(Settings settings) throws IOException {
         Files.createDirectories(settings.data());
-        Node node = opened(open(settings.id(), settings.peers(), settings.listen(), settings.data(), settings.fsync()));
+        Node node = opened(open(settings.network(), settings.data(), settings.storage(), settings.isSwitched()));
+        KvStore store = new KvStore();
         Replica.Builder builder = node.replica(GROUP);
         if (settings.join()) {
             builder.join();
         }
         Replica replica = opened(builder.engine(settings.engine())
-                .stateMachine(new KvStore())
+                .stateMachine(store)
                 .options(settings.replica())
-                .listener(new Reporter())
+                .listener(new Reporter(node.self()))
                 .formWithout(settings.formWithout().stream().map(PeerId::of).toList())
                 .witnesses(settings.witnesses().stream().map(PeerId::of).toList())
                 .replaceLostStorage(settings.replaceLostStorage())
                 .start());
         long snapshot = replica.status().snapshotIndex();
         if (snapshot > 0) {
-            LOG.info("restored snapshot at index {}", snapshot);
+            LOG.info("{}: restored snapshot at index {}", node.self(), snapshot);
         }
         Backend backend = new Backend(
-                settings.id(),
+                node.self().value(),
                 replica::propose,
                 replica::query,
                 replica::batch,
@@ -119,26 +123,34 @@ final class KvNode implements Closeable {
                 replica::changeMembership,
                 replica::forceMembership,
                 replica::replaceStorage);
+        opened(new ExpiryTimer(replica, store));
+        if (settings.http().isPresent()) {
+            opened(Monitoring.serve(HostPort.resolved(settings.http().get()), replica, node.self()));
+        }
         opened(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads()));
     }
 
-    /** Opens the storage first, because its message is clear if the node already runs. */
-    static Node open(
-            String id, Map<String, InetSocketAddress> peers, InetSocketAddress listen, Path data, boolean fsync)
-            throws IOException {
-        PeerId self = PeerId.of(id);
+    static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {
+        Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
+        if (!all.containsKey(id)) {
+            throw new IllegalArgumentException("--id " + id + " is not among --peers " + HostPort.showPeers(all));
+        }
         Map<PeerId, InetSocketAddress> byId = new HashMap<>();
-        peers.forEach((name, address) -> byId.put(PeerId.of(name), address));
-        Storage storage = RocksStorage.at(
-                        data,
-                        RocksOptions.builder().cluster(CLUSTER).fsync(fsync).build())
-                .open(self);
+        all.forEach((name, address) -> byId.put(PeerId.of(name), address));
+        NettyOptions.Builder network = NettyOptions.builder(PeerId.of(id), byId).cluster(CLUSTER);
+        return tls == null ? network : network.tls(TlsOptions.in(tls));
+    }
+
+    static RocksOptions.Builder storage() {
+        return RocksOptions.builder().cluster(CLUSTER);
+    }
+
+    /** Opens the storage first, because its message is clear if the node already runs. */
+    static Node open(NettyOptions network, Path data, RocksOptions options, boolean isSwitched) throws IOException {
+        Storage storage = RocksStorage.open(data, network.self(), options);
         try {
-            NettyTransport transport = NettyTransport.bind(NettyOptions.builder(self, byId)
-                    .cluster(CLUSTER)
-                    .listen(listen)
-                    .build());
-            return Node.start(transport, opening -> storage);
+            Transport transport = NettyTransport.bind(network);
+            return Node.start(isSwitched ? SwitchedTransport.around(transport) : transport, opening -> storage);
         } catch (Throwable t) {
             storage.close();
             throw t;
@@ -163,21 +175,26 @@ final class KvNode implements Closeable {
     }
 
     /** Logs the events of the replica. If the replica halts, the process ends, so that its supervisor notices. */
-    private static final class Reporter implements ReplicaListener {
+    private record Reporter(PeerId self) implements ReplicaListener {
         @Override
         public void onRole(Role role, long epoch) {
-            LOG.info("{} in epoch {}", role, epoch);
+            LOG.info("{}: {} in epoch {}", self, role, epoch);
         }
 
         @Override
         public void onLeader(Optional<PeerId> leader, long epoch) {
-            LOG.info("leader in epoch {}: {}", epoch, leader.map(PeerId::value).orElse("none"));
+            LOG.info(
+                    "{}: leader in epoch {}: {}",
+                    self,
+                    epoch,
+                    leader.map(PeerId::value).orElse("none"));
         }
 
         @Override
         public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
             LOG.info(
-                    "snapshot {} at index {}",
+                    "{}: snapshot {} at index {}",
+                    self,
                     installed ? "installed" : "taken",
                     snapshot.position().index());
         }

@@ -7,10 +7,13 @@ import io.consenso.examples.kv.KvCommand.Op;
 import io.consenso.examples.kv.KvCommand.SetMode;
 import io.consenso.examples.kv.KvCommand.SetMode.Condition;
 import java.util.List;
+import java.util.Locale;
 
 /** Converts requests to commands of the store. Refuses invalid requests as Redis does. */
 final class KvRequests {
     private static final int ASSIGNMENT_WORDS = 3;
+    private static final int SCAN_COUNT = 10;
+    private static final long MILLIS_MAX = Long.MAX_VALUE / 2;
 
     private KvRequests() {}
 
@@ -35,6 +38,12 @@ final class KvRequests {
             case APPEND -> new KvCommand(Op.APPEND, args);
             case MSET -> setAll(args);
             case FLUSHALL -> flush(request);
+            case KEYS -> new KvCommand(Op.KEYS, args);
+            case SCAN -> scan(request);
+            case EXPIRE, PEXPIRE ->
+                new KvCommand(Op.EXPIRE, args.get(0), Bytes.ofLong(millis(request, 2, verb == Verb.EXPIRE)));
+            case PERSIST -> new KvCommand(Op.PERSIST, args);
+            case TTL, PTTL -> new KvCommand(Op.TTL, args.get(0), Bytes.ofLong(verb == Verb.TTL ? 1_000 : 1));
             case PING,
                     ECHO,
                     QUIT,
@@ -54,39 +63,76 @@ final class KvRequests {
     }
 
     private static KvCommand set(Request request) throws Refusal {
+        if (request.size() == ASSIGNMENT_WORDS) {
+            return new KvCommand(Op.SET, request.word(1), request.word(2));
+        }
         Condition condition = Condition.ALWAYS;
         boolean repliesOld = false;
         Bytes expected = Bytes.EMPTY;
+        long millis = 0;
         for (int i = ASSIGNMENT_WORDS; i < request.size(); i++) {
             String option = request.upper(i);
             if (option.equals("GET")) {
                 repliesOld = true;
-                continue;
-            }
-            Condition named = condition(option);
-            if (condition != Condition.ALWAYS && condition != named) {
+            } else if (millis == 0 && (option.equals("EX") || option.equals("PX"))) {
+                millis = millis(request, ++i, option.equals("EX"));
+                if (millis <= 0) {
+                    throw invalidTime(request);
+                }
+            } else if (condition == Condition.ALWAYS || condition == condition(option)) {
+                condition = condition(option);
+                expected = condition == Condition.EQUAL ? argument(request, ++i) : expected;
+            } else {
                 throw Refusal.syntax();
             }
-            condition = named;
-            if (named == Condition.EQUAL) {
-                if (++i == request.size()) {
-                    throw Refusal.syntax();
-                }
-                expected = request.word(i);
-            }
         }
-        if (request.size() == ASSIGNMENT_WORDS) {
-            return new KvCommand(Op.SET, request.word(1), request.word(2));
-        }
-        SetMode mode = new SetMode(condition, repliesOld);
-        Bytes key = request.word(1);
-        Bytes value = request.word(2);
-        return condition == Condition.EQUAL
-                ? new KvCommand(Op.SET, key, value, mode.encode(), expected)
-                : setCommand(key, value, mode);
+        Bytes mode = new SetMode(condition, repliesOld).encode();
+        return millis == 0
+                ? new KvCommand(Op.SET, request.word(1), request.word(2), mode, expected)
+                : new KvCommand(
+                        Op.SET_EXPIRING, Bytes.ofLong(millis), request.word(1), request.word(2), mode, expected);
     }
 
-    /** Parses the options of SET. Refuses those that are not supported, for example expiry. */
+    private static Bytes argument(Request request, int position) throws Refusal {
+        if (position >= request.size()) {
+            throw Refusal.syntax();
+        }
+        return request.word(position);
+    }
+
+    private static long millis(Request request, int position, boolean isInSeconds) throws Refusal {
+        long unit = isInSeconds ? 1_000 : 1;
+        long time = Math.max(0, number(argument(request, position)));
+        if (time > MILLIS_MAX / unit) {
+            throw invalidTime(request);
+        }
+        return time * unit;
+    }
+
+    private static Refusal invalidTime(Request request) {
+        return new Refusal("ERR invalid expire time in '" + request.name().toLowerCase(Locale.ROOT) + "' command");
+    }
+
+    private static KvCommand scan(Request request) throws Refusal {
+        Long cursor = Decimal.parse(request.word(1));
+        if (cursor == null || cursor < 0) {
+            throw new Refusal("ERR invalid cursor");
+        }
+        Bytes pattern = Bytes.ofUtf8("*");
+        long count = SCAN_COUNT;
+        for (int i = 2; i < request.size(); i += 2) {
+            switch (request.upper(i)) {
+                case "MATCH" -> pattern = argument(request, i + 1);
+                case "COUNT" -> count = number(argument(request, i + 1));
+                default -> throw Refusal.syntax();
+            }
+        }
+        if (count < 1) {
+            throw Refusal.syntax();
+        }
+        return new KvCommand(Op.SCAN, pattern, Bytes.ofLong(cursor), Bytes.ofLong(count));
+    }
+
     private static Condition condition(String option) throws Refusal {
         return switch (option) {
             case "NX" -> Condition.ABSENT;

@@ -7,13 +7,15 @@ import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.RocksOptions;
+import io.consenso.transport.netty.NettyOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullUnmarked;
@@ -104,6 +106,23 @@ final class NodeCommand implements Callable<Integer> {
                     "Join an existing cluster; the leader adds this node with 'add'. --peers names only this node.")
     private boolean join;
 
+    @Option(
+            names = "--tls",
+            description = "A directory with ca.crt, tls.crt and tls.key, for mutual TLS between the nodes.")
+    private Path tls;
+
+    @Option(
+            names = "--http",
+            converter = Kv.AddressConverter.class,
+            description = "Where to serve /metrics, /live and /ready.")
+    private InetSocketAddress http;
+
+    @Option(names = "--free-bytes-min", description = "Refuse writes while the disk has less free space.")
+    private long freeBytesMin = RocksOptions.defaults().freeBytesMin();
+
+    @Option(names = "--switched", hidden = true, description = "Lets 'up' cut the node off through standard input.")
+    private boolean isSwitched;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         KvNode.Settings settings = settings();
@@ -116,24 +135,24 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private KvNode.Settings settings() {
-        Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
-        if (!all.containsKey(id)) {
-            throw new IllegalArgumentException("--id " + id + " is not among --peers " + HostPort.showPeers(all));
+        NettyOptions.Builder network = KvNode.network(id, peers, tls);
+        if (listen != null) {
+            network.listen(listen);
         }
         return new KvNode.Settings(
-                id,
-                all,
-                listen == null ? all.get(id) : listen,
+                network.build(),
                 resp,
+                Optional.ofNullable(http),
                 data,
                 Protocol.named(engine).engine(Duration.ofMillis(electionTimeoutMillis)),
                 readMode(),
                 replicaOptions(),
-                !noFsync,
+                KvNode.storage().fsync(!noFsync).freeBytesMin(freeBytesMin).build(),
                 formWithout,
                 witnesses,
                 replaceLostStorage,
-                join);
+                join,
+                isSwitched);
     }
 
     private ReadMode readMode() {
@@ -153,6 +172,7 @@ final class NodeCommand implements Callable<Integer> {
                         defaults.snapshotInterval())
                 .trailingEntries(trailingEntries == null ? defaults.trailingEntries() : trailingEntries)
                 .version(supportedVersion)
+                .servesClients(true)
                 // The longest request must fit, with the lengths of its words.
                 .commandBytesMax(KvStore.VALUE_BYTES_MAX + (1 << 20))
                 .build();

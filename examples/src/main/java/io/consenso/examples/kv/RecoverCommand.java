@@ -2,16 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.examples.HostPort;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
@@ -50,16 +47,18 @@ final class RecoverCommand implements Callable<Integer> {
             description = "Who has decided it. All nodes log the name at each start. Default: your user name.")
     private String author;
 
+    @Option(
+            names = "--tls",
+            description = "A directory with ca.crt, tls.crt and tls.key, for mutual TLS between the nodes.")
+    private Path tls;
+
     @Override
     public Integer call() throws IOException {
         if (!Files.isDirectory(data)) {
             throw new NoSuchFileException(data.toString());
         }
-        Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
-        if (!all.containsKey(id)) {
-            throw new IllegalArgumentException("--id " + id + " is not among --peers " + HostPort.showPeers(all));
-        }
-        try (Node node = KvNode.open(id, all, all.get(id), data, true)) {
+        try (Node node = KvNode.open(
+                KvNode.network(id, peers, tls).build(), data, KvNode.storage().build(), false)) {
             SurvivingReplica survivor = new SurvivingReplica(
                     node, KvNode.GROUP, Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT));
             return yes ? recover(survivor) : check(survivor);

@@ -37,6 +37,9 @@ sealed interface Reply {
         }
     }
 
+    /** Keys and values in turn. Only a connection creates this reply, so it is never encoded. */
+    record Pairs(List<Reply> items) implements Reply {}
+
     static Reply bulk(String text) {
         return new Bulk(Bytes.ofUtf8(text));
     }

@@ -80,6 +80,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     /** The place of a request in the queue of answers. */
     private final class Waiting {
         private final Route route;
+        private final boolean isResp3 = session.isResp3();
         private volatile @Nullable Reply reply;
 
         Waiting(Route route) {
@@ -271,7 +272,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
         inQuery -= waiting.route == Route.QUERY ? 1 : 0;
         Reply reply = waiting.reply;
         if (reply != null) {
-            RespWriter.write(reply, out);
+            RespWriter.write(reply, waiting.isResp3, out);
         }
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A server for Redis clients, with version 2 of the protocol. */
+/** A server for Redis clients. */
 final class RespServer implements Closeable {
     private final MultiThreadIoEventLoopGroup loops;
     private final Channel channel;

@@ -7,13 +7,13 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes replies in version 2 of the Redis protocol. It uses one buffer for many replies, because the encoder of the
- * codec creates three buffers for each value and would be the slowest part of the server.
+ * Writes replies in version 2 or 3 of the Redis protocol. It uses one buffer for many replies, because the encoder of
+ * the codec creates three buffers for each value and would be the slowest part of the server.
  */
 final class RespWriter {
     private RespWriter() {}
 
-    static void write(Reply reply, ByteBuf out) {
+    static void write(Reply reply, boolean isResp3, ByteBuf out) {
         if (reply instanceof Reply.Status status) {
             line('+', status.text(), out);
         } else if (reply instanceof Reply.Failure failure) {
@@ -25,7 +25,12 @@ final class RespWriter {
             bulk(bulk.value(), out);
         } else if (reply instanceof Reply.Array array) {
             line('*', Integer.toString(array.items().size()), out);
-            array.items().forEach(item -> write(item, out));
+            array.items().forEach(item -> write(item, isResp3, out));
+        } else if (reply instanceof Reply.Pairs pairs) {
+            line(isResp3 ? '%' : '*', Integer.toString(pairs.items().size() / (isResp3 ? 2 : 1)), out);
+            pairs.items().forEach(item -> write(item, isResp3, out));
+        } else if (isResp3) {
+            line('_', "", out);
         } else {
             line('$', "-1", out);
         }

@@ -16,9 +16,14 @@ final class Session {
 
     private final long id;
     private Bytes name = Bytes.EMPTY;
+    private long protocol = 2;
 
     Session(long id) {
         this.id = id;
+    }
+
+    boolean isResp3() {
+        return protocol == 3;
     }
 
     Reply answer(Verb verb, Request request) throws Refusal {
@@ -51,16 +56,13 @@ final class Session {
         return Reply.Status.OK;
     }
 
-    /** Refuses version 3 of the protocol in a way that makes clients use version 2. */
     private Reply hello(Request request) throws Refusal {
-        if (request.size() > 1) {
-            Long version = Decimal.parse(request.word(1));
-            if (version == null) {
-                throw new Refusal("ERR Protocol version is not an integer or out of range");
-            }
-            if (version != 2) {
-                throw new Refusal("NOPROTO unsupported protocol version");
-            }
+        Long version = request.size() > 1 ? Decimal.parse(request.word(1)) : Long.valueOf(protocol);
+        if (version == null) {
+            throw new Refusal("ERR Protocol version is not an integer or out of range");
+        }
+        if (version != 2 && version != 3) {
+            throw new Refusal("NOPROTO unsupported protocol version");
         }
         for (int i = 2; i < request.size(); i += 2) {
             if (!request.upper(i).equals("SETNAME") || i + 1 == request.size()) {
@@ -69,14 +71,22 @@ final class Session {
             }
             setName(request.word(i + 1));
         }
-        return new Reply.Array(List.of(
-                Reply.bulk("server"), Reply.bulk("redis"),
-                Reply.bulk("version"), Reply.bulk(REDIS_VERSION),
-                Reply.bulk("proto"), new Reply.Int(2),
-                Reply.bulk("id"), new Reply.Int(id),
-                Reply.bulk("mode"), Reply.bulk("standalone"),
-                Reply.bulk("role"), Reply.bulk("master"),
-                Reply.bulk("modules"), new Reply.Array(List.of())));
+        protocol = version;
+        return new Reply.Pairs(List.of(
+                Reply.bulk("server"),
+                Reply.bulk("redis"),
+                Reply.bulk("version"),
+                Reply.bulk(REDIS_VERSION),
+                Reply.bulk("proto"),
+                new Reply.Int(protocol),
+                Reply.bulk("id"),
+                new Reply.Int(id),
+                Reply.bulk("mode"),
+                Reply.bulk("standalone"),
+                Reply.bulk("role"),
+                Reply.bulk("master"),
+                Reply.bulk("modules"),
+                new Reply.Array(List.of())));
     }
 
     private Reply client(Request request) throws Refusal {
@@ -124,7 +134,7 @@ final class Session {
         }
         return switch (request.upper(1)) {
             case "COUNT" -> new Reply.Int(Verb.values().length);
-            case "DOCS" -> new Reply.Array(List.of());
+            case "DOCS" -> new Reply.Pairs(List.of());
             default -> throw unknownSubcommand(request);
         };
     }
@@ -144,7 +154,7 @@ final class Session {
                     found.add(Reply.bulk(key));
                     found.add(Reply.bulk(CONFIG.getOrDefault(key, "")));
                 });
-        return new Reply.Array(found);
+        return new Reply.Pairs(found);
     }
 
     private static boolean isAskedFor(String key, Request request) {

@@ -5,6 +5,7 @@ package io.consenso.examples.kv;
 import io.consenso.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotMap {
     private static final int BITS = 5;
+
+    /** A cursor is this part of a hash. JavaScript clients cannot hold longer numbers. */
+    private static final long CURSOR_MASK = (1L << (10 * BITS)) - 1;
+
     private static final Slot[] NO_SLOTS = {};
 
     private Object edition = new Object();
@@ -65,6 +70,38 @@ final class SnapshotMap {
     Capture capture() {
         edition = new Object();
         return new Capture(root, size);
+    }
+
+    /**
+     * Adds about {@code count} keys to an empty list, and returns the cursor for the next ones. The first and the last
+     * cursor are 0. The order of two keys never changes, so a scan finds all keys that exist all the time.
+     */
+    long scan(long cursor, long count, List<Bytes> keys) {
+        return scan(root, cursor, count, keys);
+    }
+
+    private static long scan(Node node, long cursor, long count, List<Bytes> keys) {
+        int bit = bit(cursor, 0);
+        long below = (node.bitmap & bit) == 0 ? 0 : cursor >>> BITS;
+        long next = 0;
+        for (int i = node.position(bit); i < node.slots.length && next == 0; i++) {
+            next = node.slots[i] instanceof Node child
+                    ? scan(child, below, count, keys)
+                    : scan((Leaf) node.slots[i], count, keys);
+            below = 0;
+        }
+        return next;
+    }
+
+    private static long scan(Leaf first, long count, List<Bytes> keys) {
+        long cursor = first.hash & CURSOR_MASK;
+        if (keys.size() >= count && cursor != (Hash64.of(keys.get(keys.size() - 1)) & CURSOR_MASK)) {
+            return cursor;
+        }
+        for (Leaf leaf = first; leaf != null; leaf = leaf.next) {
+            keys.add(leaf.key);
+        }
+        return 0;
     }
 
     private @Nullable Bytes find(long hash, Bytes key) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** The supported commands with their number of words. A negative number is a minimum, as in Redis. */
 enum Verb {
@@ -15,6 +16,8 @@ enum Verb {
     STRLEN(2, Kind.READ),
     MGET(-2, Kind.READ),
     DBSIZE(1, Kind.READ),
+    KEYS(2, Kind.READ),
+    SCAN(-2, Kind.READ),
     SET(-3, Kind.WRITE),
     SETNX(3, Kind.WRITE),
     GETSET(3, Kind.WRITE),
@@ -27,6 +30,11 @@ enum Verb {
     APPEND(3, Kind.WRITE),
     MSET(-3, Kind.WRITE),
     FLUSHALL(-1, Kind.WRITE),
+    EXPIRE(3, Kind.WRITE),
+    PEXPIRE(3, Kind.WRITE),
+    PERSIST(2, Kind.WRITE),
+    TTL(2, Kind.WRITE),
+    PTTL(2, Kind.WRITE),
     PING(-1, Kind.CONNECTION),
     ECHO(2, Kind.CONNECTION),
     QUIT(-1, Kind.CONNECTION),
@@ -54,6 +62,10 @@ enum Verb {
         /** It moves leadership or changes the members. */
         ADMINISTRATION
     }
+
+    /** The commands for other data types that redis-benchmark sends. */
+    private static final Set<String> OTHER_TYPES =
+            Set.of("LPUSH", "RPUSH", "LPOP", "RPOP", "LRANGE", "SADD", "SPOP", "HSET", "ZADD", "ZPOPMIN", "XADD");
 
     private static final Map<String, Verb> BY_NAME = new HashMap<>();
 
@@ -86,6 +98,11 @@ enum Verb {
     }
 
     private static Refusal unknown(Request request) {
+        if (OTHER_TYPES.contains(request.name())) {
+            return new Refusal("ERR unknown command '" + request.name()
+                    + "': this store has only strings, no lists, sets, hashes or streams. "
+                    + "For redis-benchmark, use -t ping,set,get,incr,mset");
+        }
         StringBuilder text = new StringBuilder("ERR unknown command '")
                 .append(shortened(request.word(0).toUtf8()))
                 .append("', with args beginning with: ");
@@ -127,7 +144,7 @@ enum Verb {
 
     private int firstKey() {
         boolean isKeyed = kind == Kind.READ || kind == Kind.WRITE;
-        return isKeyed && this != DBSIZE && this != FLUSHALL ? 1 : 0;
+        return isKeyed && !Set.of(DBSIZE, FLUSHALL, KEYS, SCAN).contains(this) ? 1 : 0;
     }
 
     private int lastKey() {

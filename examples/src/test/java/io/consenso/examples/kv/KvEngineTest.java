@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,19 +86,18 @@ class KvEngineTest {
     }
 
     private KvNode.Settings settings(Protocol protocol, int peerPort, int port) {
-        InetSocketAddress peer = InetSocketAddress.createUnresolved("127.0.0.1", peerPort);
         return new KvNode.Settings(
-                "a",
-                Map.of("a", peer),
-                peer,
+                KvNode.network("a", "a=127.0.0.1:" + peerPort, null).build(),
                 InetSocketAddress.createUnresolved("127.0.0.1", port),
+                Optional.empty(),
                 data,
                 protocol.engine(Protocol.ELECTION_TIMEOUT.dividedBy(10)),
                 ReadMode.LINEARIZABLE,
                 ReplicaOptions.defaults(),
-                true,
+                KvNode.storage().build(),
                 List.of(),
                 List.of(),
+                false,
                 false,
                 false);
     }

@@ -28,8 +28,8 @@ class KvMessagesTest {
     @Test
     void aKilledNodeIsNotExplainedByItsLastLogLine() {
         Optional<String> complaint = Optional.of("port 7001 is in use");
-        assertThat(UpCommand.ending(137, complaint)).isEqualTo("was killed by signal 9");
-        assertThat(UpCommand.ending(1, complaint)).isEqualTo("ended with exit code 1: port 7001 is in use");
-        assertThat(UpCommand.ending(1, Optional.empty())).isEqualTo("ended with exit code 1");
+        assertThat(LocalNode.ending(137, complaint)).isEqualTo("was killed by signal 9");
+        assertThat(LocalNode.ending(1, complaint)).isEqualTo("ended with exit code 1: port 7001 is in use");
+        assertThat(LocalNode.ending(1, Optional.empty())).isEqualTo("ended with exit code 1");
     }
 }

@@ -26,6 +26,8 @@ class KvStoreContractTest extends StateMachineContract {
             case 7, 8 -> new KvCommand(Op.MSET, key, value, key(random), value);
             case 9, 10, 11 -> new KvCommand(Op.APPEND, key, value);
             case 12, 13, 14, 15 -> new KvCommand(Op.INCRBY, key, Bytes.ofLong(random.nextInt(-3, 9)));
+            case 16, 17 -> new KvCommand(Op.EXPIRE, key, Bytes.ofLong(random.nextInt(500)));
+            case 18 -> new KvCommand(Op.TTL, key, Bytes.ofLong(1));
             default -> new KvCommand(Op.SET, key, value);
         };
         return command.encode();

@@ -239,12 +239,24 @@ class KvStoreTest {
         set("k", "v");
         byte[] written = written(store.snapshot());
         byte[] otherFormat = written.clone();
-        otherFormat[3]++;
+        otherFormat[3] = 3;
         assertThatThrownBy(() -> new KvStore().restore(new ByteArrayInputStream(otherFormat)))
-                .hasMessageContaining("format 2");
+                .hasMessageContaining("format 3");
         byte[] otherContent = written.clone();
         otherContent[written.length - 1]++;
         assertThatThrownBy(() -> new KvStore().restore(new ByteArrayInputStream(otherContent)))
                 .hasMessageContaining("digest");
+    }
+
+    @Test
+    void aKeyExpiresAtItsLogTimeAlsoAfterASnapshot() throws IOException {
+        run(Op.SET_EXPIRING, Bytes.ofLong(100), "k", "v", mode(Condition.ALWAYS, false));
+        KvStore restored = new KvStore();
+        restored.restore(new ByteArrayInputStream(written(store.snapshot())));
+
+        restored.apply(new Command(2, 0, 99, 0, new KvCommand(Op.TICK).encode()));
+        assertThat(read(restored, Op.GET, "k")).isEqualTo(Reply.bulk("v"));
+        restored.apply(new Command(3, 0, 100, 0, new KvCommand(Op.TICK).encode()));
+        assertThat(read(restored, Op.DBSIZE)).isEqualTo(integer(0));
     }
 }

@@ -17,8 +17,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -31,6 +35,7 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.params.SetParams;
 
 class RespServerTest {
@@ -153,8 +158,8 @@ class RespServerTest {
     @Test
     void optionsThatAreNotSupportedAreRefused() throws IOException {
         List<String[]> requests = List.of(
-                new String[] {"SET", "k", "v", "EX", "10"},
-                new String[] {"SET", "k", "v", "PX", "10"},
+                new String[] {"SET", "k", "v", "EX"},
+                new String[] {"SET", "k", "v", "PX", "10", "EX", "1"},
                 new String[] {"SET", "k", "v", "KEEPTTL"},
                 new String[] {"SET", "k", "v", "NX", "XX"},
                 new String[] {"SET", "k", "v", "NX", "IFEQ", "x"},
@@ -169,7 +174,7 @@ class RespServerTest {
 
     @Test
     void greetings() throws IOException {
-        assertThat(call("HELLO", "3")).startsWith("-NOPROTO ");
+        assertThat(call("HELLO", "4")).startsWith("-NOPROTO ");
         assertThat(call("HELLO", "x")).startsWith("-ERR Protocol version is not an integer");
         String hello = "*14\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n";
         assertThat(call("HELLO", "2")).startsWith(hello).endsWith("$7\r\nmodules\r\n*0\r\n");
@@ -178,9 +183,9 @@ class RespServerTest {
         assertThat(call("HELLO", "2", "AUTH", "u", "p")).startsWith("-ERR Syntax error in HELLO option 'AUTH'");
         assertThat(call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK\r\n");
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
-        assertThat(call("COMMAND", "COUNT")).isEqualTo(":32\r\n");
+        assertThat(call("COMMAND", "COUNT")).isEqualTo(":39\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
-        assertThat(call("COMMAND")).startsWith("*32\r\n*6\r\n$3\r\nget\r\n:2\r\n*1\r\n+readonly\r\n:1\r\n:1\r\n:1\r\n");
+        assertThat(call("COMMAND")).startsWith("*39\r\n*6\r\n$3\r\nget\r\n:2\r\n*1\r\n+readonly\r\n:1\r\n:1\r\n:1\r\n");
         assertThat(call("CONFIG", "GET", "save")).isEqualTo("*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
         assertThat(call("CONFIG", "GET", "appendonly")).isEqualTo("*2\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n");
         assertThat(call("CONFIG", "GET", "no-such")).isEqualTo("*0\r\n");
@@ -210,7 +215,7 @@ class RespServerTest {
             jedis.set("k", "v");
             assertThat(jedis.info())
                     .contains("redis_version:", "redis_mode:standalone", "# Consenso", "engine:fake", "role:leader")
-                    .contains("db0:keys=1,expires=0")
+                    .contains("db0:keys=1")
                     .containsPattern("state_digest:[0-9a-f]{16}@1\r\n");
             assertThat(jedis.info("keyspace")).startsWith("# Keyspace").doesNotContain("engine");
         }
@@ -338,5 +343,54 @@ class RespServerTest {
     void commandsTravelCompactly() {
         assertThat(new KvCommand(KvCommand.Op.GET, Bytes.ofUtf8("k")).encode().length())
                 .isEqualTo(3);
+    }
+
+    @Test
+    void aConnectionChangesItsProtocolBetweenTwoPipelinedRequests() throws IOException {
+        assertThat(raw("GET a\r\nHELLO 3\r\nGET a\r\nCONFIG GET databases\r\n"))
+                .startsWith("$-1\r\n%7\r\n")
+                .endsWith("_\r\n%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n");
+    }
+
+    @Test
+    void timesToLive() throws IOException {
+        assertThat(raw("SET a 1 EX 10 NX\r\nINCR a\r\nPTTL a\r\nPEXPIRE a 1600\r\nTTL a\r\nPERSIST a\r\nTTL a\r\n"))
+                .isEqualTo("+OK\r\n:2\r\n:10000\r\n:1\r\n:2\r\n:1\r\n:-1\r\n");
+        assertThat(raw("EXPIRE a 5\r\nSET a 1\r\nTTL a\r\nEXPIRE a -1\r\nTTL a\r\nEXPIRE a 1\r\n"))
+                .isEqualTo(":1\r\n+OK\r\n:-1\r\n:1\r\n:-2\r\n:0\r\n");
+        assertThat(call("SET", "a", "1", "PX", "0")).startsWith("-ERR invalid expire time in 'set'");
+        assertThat(call("EXPIRE", "a", Long.toString(Long.MAX_VALUE))).startsWith("-ERR invalid expire time");
+    }
+
+    @Test
+    void keysMatchesThePatternsOfRedis() {
+        try (Jedis jedis = jedis()) {
+            Stream.of("hello", "hallo", "hllo", "heeello", "h*llo").forEach(key -> jedis.set(key, ""));
+            assertThat(jedis.keys("h*l*o**")).hasSize(5);
+            assertThat(jedis.keys("h?llo")).containsOnly("hello", "hallo", "h*llo");
+            assertThat(jedis.keys("h[a-e]llo")).containsOnly("hello", "hallo");
+            assertThat(jedis.keys("h[^e*]llo")).containsOnly("hallo");
+            assertThat(jedis.keys("h\\*llo")).containsOnly("h*llo");
+            assertThat(jedis.keys("*ll")).isEmpty();
+        }
+    }
+
+    @Test
+    void aScanFindsAllKeysThatStayWhileOthersComeAndGo() {
+        try (Jedis jedis = jedis()) {
+            IntStream.range(0, 500).forEach(i -> jedis.mset("stays" + i, "", "goes" + i, ""));
+            Set<String> found = new HashSet<>();
+            String cursor = "0";
+            int steps = 0;
+            do {
+                var page = jedis.scan(cursor, new ScanParams().match("stays*").count(3));
+                found.addAll(page.getResult());
+                cursor = page.getCursor();
+                jedis.del("goes" + steps);
+                jedis.set("comes" + steps++, "");
+            } while (!cursor.equals("0"));
+            assertThat(found).hasSize(500);
+            assertThat(steps).isBetween(250, 450);
+        }
     }
 }
