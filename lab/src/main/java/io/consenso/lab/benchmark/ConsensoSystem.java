@@ -16,19 +16,22 @@ import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
+import io.consenso.transport.netty.TlsOptions;
 import io.netty.bootstrap.ServerBootstrap;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Consenso with its defaults. The name of the system determines the engine. */
+/** Consenso with its defaults. The name of the system determines the engine, and whether peers use TLS. */
 final class ConsensoSystem implements BenchSystem {
     private @Nullable NettyTransport transport;
     private @Nullable Replica replica;
@@ -44,7 +47,13 @@ final class ConsensoSystem implements BenchSystem {
         for (int member = 0; member < BenchGroup.SIZE; member++) {
             peers.put(id(member), new InetSocketAddress(InetAddress.getLoopbackAddress(), group.port(member, 1)));
         }
-        transport = NettyTransport.bind(id(group.self()), peers);
+        NettyOptions.Builder network = NettyOptions.builder(id(group.self()), peers);
+        if (group.system().endsWith("-tls")) {
+            String certificates =
+                    requireNonNull(System.getenv("BENCHMARK_TLS"), "lab/benchmark creates the certificates");
+            network.tls(TlsOptions.in(Path.of(certificates, id(group.self()).value())));
+        }
+        transport = NettyTransport.bind(network.build());
         Node node = Node.start(transport, RocksStorage.at(group.data()));
         replica = node.replica("bench")
                 .engine(engine(group.system()))

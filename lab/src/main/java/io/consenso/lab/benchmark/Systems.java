@@ -14,6 +14,7 @@ final class Systems {
     static {
         CLASSES.put("consenso-raft", ConsensoSystem.class.getName());
         CLASSES.put("consenso-paxos", ConsensoSystem.class.getName());
+        CLASSES.put("consenso-raft-tls", ConsensoSystem.class.getName());
         CLASSES.put("jgroups-raft", PEERS + "JGroupsRaftSystem");
         CLASSES.put("aeron-cluster", PEERS + "AeronClusterSystem");
         CLASSES.put("sofa-jraft", PEERS + "SofaJRaftSystem");

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.Scripts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +22,19 @@ final class KillScenario implements Smoke.Scenario {
 
     @Override
     public String name() {
-        return "kill -9 of leader and followers in turn";
+        return "kill -9 of leader and followers in turn, with mutual TLS";
     }
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
+        Path tls = data.resolve("tls");
+        Scripts.run(launcher.resolveSibling("certificates"), tls.toString(), "a", "b", "c", "admin");
         List<String> flags = List.of(
-                "--election-timeout-ms", Integer.toString(ELECTION_TIMEOUT_MILLIS), "--snapshot-entries", "2000");
+                "--election-timeout-ms",
+                Integer.toString(ELECTION_TIMEOUT_MILLIS),
+                "--snapshot-entries",
+                "2000",
+                "--tls=" + tls.resolve(SmokeCluster.ID));
         try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, flags)) {
             cluster.start();
             Kills kills = new Kills(cluster);
@@ -40,6 +47,14 @@ final class KillScenario implements Smoke.Scenario {
             }
             load.check(KILLS * 100);
             checkFailOver(kills.failOverMillis);
+            Scripts.run(
+                    launcher.resolveSibling("../cli/consenso"),
+                    "snapshot",
+                    "b",
+                    "--at=" + cluster.firstAddress(),
+                    "--cluster=kv",
+                    "--group=kv",
+                    "--tls=" + tls.resolve("admin"));
             cluster.stop();
         }
     }

@@ -57,7 +57,8 @@ final class MachineScenario implements Smoke.Scenario {
         FaultyDisk disk = FaultyDisk.compile(launcher, data);
         List<String> command =
                 List.of(launcher.resolveSibling("../lab/run").toString(), BackedUpNode.class.getName(), "node");
-        List<String> flags = List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES));
+        List<String> flags =
+                List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES), "--free-bytes-min=0");
         try (SmokeCluster cluster = SmokeCluster.withHostNames(command, protocol, data, flags)) {
             for (NodeProcess node : cluster.nodes()) {
                 Map<String, String> environment =

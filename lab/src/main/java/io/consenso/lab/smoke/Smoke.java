@@ -54,6 +54,7 @@ public final class Smoke implements Callable<Integer> {
                 new SlowLinkScenario(),
                 new PowerLossScenario(),
                 new MachineScenario(hangSeconds),
+                new FullDiskScenario(),
                 new MembersScenario(),
                 new UpgradeScenario(),
                 new LostMajorityScenario(),

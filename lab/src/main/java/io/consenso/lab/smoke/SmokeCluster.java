@@ -3,11 +3,12 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.DirectoryTree;
+import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.Scripts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,9 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Three nodes on free ports of this machine. */
 final class SmokeCluster implements AutoCloseable {
+    /** Stands for the id of each node in a flag. */
+    static final String ID = "{id}";
+
     private static final List<String> IDS = List.of("a", "b", "c");
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -143,8 +147,13 @@ final class SmokeCluster implements AutoCloseable {
         command.addAll(List.of("--listen", LOOPBACK + ":" + listen, "--resp", LOOPBACK + ":" + resp));
         command.add("--peers");
         command.addAll(List.of(startedWith));
-        command.addAll(flags);
+        flags.forEach(flag -> command.add(flag.replace(ID, id)));
         return new NodeProcess(id, command, log, resp);
+    }
+
+    /** Returns where the first node listens for its peers. */
+    String firstAddress() {
+        return HostPort.show(HostPort.parsePeers(peers).values().iterator().next());
     }
 
     /** Returns the hosts file of the node. Use this only {@linkplain #withHostNames with host names}. */
@@ -215,19 +224,15 @@ final class SmokeCluster implements AutoCloseable {
                 DirectoryTree.delete(data.resolve(lost.id()));
             }
         }
-        List<String> command = new ArrayList<>(List.of(kv.toString(), "recover", "--yes", "--id", survivor.id()));
-        command.addAll(
-                List.of("--peers", peers, "--data", data.resolve(survivor.id()).toString()));
-        command.addAll(flags.subList(0, 2));
-        Path log = data.resolve("recover.log");
-        int exitCode = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start()
-                .waitFor();
-        if (exitCode != 0) {
-            throw new IllegalStateException("kv recover failed: " + Files.readString(log));
-        }
+        Scripts.run(
+                kv,
+                "recover",
+                "--yes",
+                "--id=" + survivor.id(),
+                "--peers=" + peers,
+                "--data=" + data.resolve(survivor.id()),
+                flags.get(0),
+                flags.get(1));
         survivor.start();
     }
 

@@ -1,0 +1,111 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+// Run this with lab/page.
+import assert from 'node:assert/strict';
+import {spawn} from 'node:child_process';
+import {once} from 'node:events';
+import {rmSync} from 'node:fs';
+import {createServer} from 'node:net';
+import {createInterface} from 'node:readline';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {chromium} from 'playwright-core';
+import {createClient} from 'redis';
+
+const [kv, executablePath] = process.argv.slice(2);
+
+const isFree = port => new Promise(resolve => {
+  const probe = createServer().on('error', () => resolve(false));
+  probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
+});
+
+async function freePort() {
+  for (let first = 12000; ; first += 10) {
+    const ports = [0, 1000, 2000, 10000].flatMap(distance => [0, 1, 2, 3, 4].map(node => first + distance + node));
+    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first;
+  }
+}
+
+async function pageUrl(up) {
+  for await (const line of createInterface(up.stdout)) {
+    if (line.includes('http://')) return line.slice(line.indexOf('http://'));
+  }
+  throw new Error('kv up has ended');
+}
+
+async function withRedis(port, action) {
+  const redis = await createClient({socket: {host: '127.0.0.1', port}}).connect();
+  await action(redis).finally(() => redis.destroy());
+}
+
+async function useStore(redis) {
+  assert.equal((await redis.sendCommand(['HELLO'])).proto, 3);
+  await redis.set('stays', 'hello');
+  await redis.set('expires', 'soon', {expiration: {type: 'PX', value: 200}});
+  for (let tries = 0; await redis.get('expires') !== null; tries++) {
+    assert.ok(tries < 100, 'a key expires although nobody writes');
+    await sleep(100);
+  }
+  assert.deepEqual((await redis.scan('0')).keys, ['stays']);
+}
+
+async function usePage(page, ready) {
+  const headline = text => page.locator('h1', {hasText: text}).textContent();
+  const leaderExcept = async id => (await headline(new RegExp(`Node [^${id}] is the leader`)))[5];
+  const press = (name, id) => page.locator(`#node-${id}`).getByRole('button', {name}).click();
+  const allWork = count => page.getByText(`${count} of ${count} voters work`).waitFor();
+
+  await page.locator('#writes div').nth(20).waitFor();
+  await page.screenshot({path: 'calm.png'});
+  let leader = await leaderExcept('-');
+  assert.equal(await ready(leader), 200);
+  for (const fault of ['Pause', 'Cut off', 'Kill']) {
+    const former = leader;
+    await press(fault, former);
+    await page.locator(`#node-${former}.bad`).waitFor();
+    if (fault === 'Pause') await page.screenshot({path: 'fail-over.png'});
+    leader = await leaderExcept(former);
+    await page.getByText(`Node ${leader} won the election`).first().waitFor();
+    if (fault === 'Cut off') {
+      await sleep(1500);
+      assert.equal(await ready(former), 503);
+    }
+    await press('Heal', former);
+    await page.locator(`#node-${former} .role`, {hasText: 'follower'}).waitFor();
+  }
+  for (const count of [4, 5]) {
+    await page.getByRole('button', {name: 'Add a node'}).click();
+    await allWork(count);
+  }
+  await page.getByText('Node e joined as a voter').waitFor();
+  await page.screenshot({path: 'five-nodes.png'});
+}
+
+const port = await freePort();
+rmSync('data', {recursive: true, force: true});
+const env = {...process.env, JAVA_OPTS: '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'};
+const up = spawn(kv, ['up', '--port', port, '--data', 'data'], {env, stdio: ['ignore', 'pipe', 'inherit']});
+const ended = once(up, 'exit');
+let browser;
+try {
+  const url = await pageUrl(up);
+  const monitoring = (id, path) => fetch(`http://127.0.0.1:${port + 2000 + 'abc'.indexOf(id)}/${path}`);
+  await withRedis(port, useStore);
+  assert.match(await (await monitoring('a', 'metrics')).text(), /consenso_voters\{group="kv",node="a"\} 3/);
+  const foreign = await fetch(`${url}/action`, {method: 'POST', body: 'KILLED a', headers: {Origin: 'http://other'}});
+  assert.equal(foreign.status, 403);
+
+  browser = await chromium.launch({executablePath, args: ['--disable-gpu']});
+  const page = await browser.newPage({viewport: {width: 1240, height: 650}});
+  const errors = [];
+  page.on('pageerror', error => errors.push(error));
+  await page.goto(url);
+  await usePage(page, async id => (await monitoring(id, 'ready')).status);
+  assert.deepEqual(errors, []);
+  await withRedis(port + 4, async redis => assert.equal(await redis.get('stays'), 'hello'));
+  console.log('PASS the page, node-redis and the metrics of kv up');
+} finally {
+  await browser?.close();
+  up.kill();
+  await ended;
+}
+rmSync('data', {recursive: true});
