@@ -5,6 +5,8 @@
       <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Jedis warns on each connection that it does not negotiate the version of the protocol. -->
+  <logger name="redis.clients" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="console"/>
   </root>

@@ -11,6 +11,7 @@ import io.consenso.examples.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -55,7 +56,8 @@ final class Page {
 
     /** Serves the page until the process ends. Returns its URL. */
     static String serve(LocalGroup group) throws IOException {
-        var unused = new WebServer(new InetSocketAddress(LocalGroup.HOST, group.pagePort()), new Page(group)::handle);
+        var unused = new WebServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), group.pagePort()), new Page(group)::handle);
         return "http://" + LocalGroup.HOST + ":" + group.pagePort();
     }
 
