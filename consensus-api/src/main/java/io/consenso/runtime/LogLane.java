@@ -38,7 +38,8 @@ final class LogLane {
     private List<Write> waiting = new ArrayList<>();
     private Optional<Throwable> failure = Optional.empty();
     private volatile boolean isLow;
-    private volatile long graceBytes = GRACE_BYTES;
+    private volatile boolean isFull;
+    private long graceBytes = GRACE_BYTES;
     private volatile long writingSinceNanos = NOT_WRITING;
     private boolean isCheckDue;
 
@@ -127,7 +128,7 @@ final class LogLane {
 
     /** Returns whether no more commands may be written, because the storage has too little free space. */
     boolean isFull() {
-        return graceBytes <= 0;
+        return isFull;
     }
 
     /** Returns whether the write in progress began before this time. */
@@ -137,6 +138,7 @@ final class LogLane {
 
     private void checkSpace() {
         isLow = !storage.hasSpace();
+        isFull = isLow && graceBytes <= 0;
         if (!isLow) {
             graceBytes = GRACE_BYTES;
             isCheckDue = false;

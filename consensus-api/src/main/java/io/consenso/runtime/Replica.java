@@ -418,10 +418,8 @@ public final class Replica implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        parts.host()
-                .await(
-                        loop.resign(),
-                        Math.max(0, handOverUntilNanos - parts.host().nanoTime()));
+        long left = Math.max(0, handOverUntilNanos - parts.host().nanoTime());
+        parts.host().await(loop.resign(), left);
         parts.transport().unsubscribe(Transport.FROM_CLIENT + parts.group());
         loop.close();
         apply.close();

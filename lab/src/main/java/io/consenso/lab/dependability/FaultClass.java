@@ -57,6 +57,7 @@ enum FaultClass {
                     FAILED_WRITE,
                     FAILED_SYNC,
                     FULL_DISK,
+                    LOW_SPACE,
                     ROT_FETCH,
                     ROT_ENTRY,
                     ROT_VOTE,

@@ -99,7 +99,7 @@ final class RuntimeLimitMutants {
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",
                         "Replica",
-                        "parts.host().await(loop.resign(), HAND_OVER_NANOS_MAX);",
+                        "parts.host().await(loop.resign(), left);",
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
                 mutant(

@@ -24,7 +24,8 @@ final class RuntimeMutants {
                         identity(),
                         RuntimeLimitMutants.all(),
                         VersionMutants.all(),
-                        MembershipMutants.runtime())
+                        MembershipMutants.runtime(),
+                        OperationMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -43,8 +44,8 @@ final class RuntimeMutants {
                         "promises-sent-before-the-write",
                         "A message that depends on a write is sent after it.",
                         "ReplicaLoop",
-                        "frames.send(frames.prepare(ready.sendNow(), codec));",
-                        "frames.send(frames.prepare(ready.sendNow(), codec)); frames.send(frames.prepare(ready.sendAfterPersist(), codec));"),
+                        "frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags()));",
+                        "frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags())); frames.send(frames.prepare(ready.sendAfterPersist(), codec, 0, space.flags()));"),
                 mutant(
                         "promises-overtake-a-write-in-flight",
                         "A message without a write of its own waits for the writes in progress.",
@@ -58,28 +59,19 @@ final class RuntimeMutants {
                         """
                         log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
                             frames.send(promises);
-                            input(() -> persisted(ready.batch(), engineWrote));
+                            input(() -> persisted(ready.batch(), count, engineWrote));
                         });
                         """,
                         """
-                        input(() -> persisted(ready.batch(), engineWrote));
+                        input(() -> persisted(ready.batch(), count, engineWrote));
                         log.write(change, true, this::writeFailed, () -> frames.send(promises));
                         """),
                 mutant(
                         "log-lane-reports-before-it-writes",
                         "The log lane reports a write only after the sync.",
                         "LogLane",
-                        """
-                        storage.write(batches);
-                        if (synced) {
-                            latency.recordNanos(host.nanoTime() - start);
-                        }
-                        writes.forEach(this::report);
-                        """,
-                        """
-                        writes.forEach(this::report);
-                        storage.write(batches);
-                        """),
+                        "write(batches, synced, writes);",
+                        "writes.forEach(this::report); storage.write(batches);"),
                 mutant(
                         "log-lane-writes-the-first-alone",
                         "All batches that share an fsync are written.",
@@ -394,8 +386,8 @@ final class RuntimeMutants {
                         "wanted-snapshot-never-fetched",
                         "A replica that is too far behind fetches a snapshot.",
                         "ReplicaLoop",
-                        "snapshots.transfer().want(progress.fetch());",
-                        ""),
+                        "? Optional.empty() : progress.fetch()",
+                        "? Optional.empty() : Optional.empty()"),
                 mutant(
                         "lost-piece-never-asked-for-again",
                         "Lost pieces of a snapshot are requested again.",

@@ -1,0 +1,68 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import java.util.List;
+
+/** Bugs in the handling of old and full disks, of read modes, and of remote clients. */
+final class OperationMutants {
+    private OperationMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                new Mutant(
+                                "old-copy-of-a-disk-accepted",
+                                "A storage that lacks confirmed writes has no vote.",
+                                "io/consenso/runtime/ReplicaLog.java",
+                                "if (seenCount > writeCount) {",
+                                "if (seenCount < 0) {")
+                        .foundBy("ReplicaLostDiskTest#r24_aDiskThatWasRolledBackLosesItsVoteAndReturnsWithOneCall"),
+                new Mutant(
+                        "unsynced-writes-reported",
+                        "A replica reports only durable writes to its peers.",
+                        "io/consenso/runtime/ReplicaLog.java",
+                        "return durableCount;",
+                        "return writeCount;"),
+                new Mutant(
+                                "commands-accepted-without-space",
+                                "Commands are refused while too few voters have space.",
+                                "io/consenso/runtime/DiskSpace.java",
+                                "usable.size() < protocol.writeQuorum(members)",
+                                "usable.isEmpty()")
+                        .foundBy("ReplicaSpaceTest#withoutSpaceOnAMajorityCommandsAreRefusedAndQueriesContinue"),
+                new Mutant(
+                                "reserve-used-for-commands",
+                                "A replica without space stops writing commands.",
+                                "io/consenso/runtime/LogLane.java",
+                                "isFull = isLow && graceBytes <= 0;",
+                                "")
+                        .foundBy("ReplicaSpaceTest#aLeaderWithoutSpaceHandsOverStopsWritingAndCatchesUpLater"),
+                new Mutant(
+                                "lease-covers-a-linearizable-query",
+                                "A linearizable query does not depend on a lease.",
+                                "io/consenso/runtime/Reads.java",
+                                "allMatch(Batch::trustsLease)",
+                                "anyMatch(Batch::trustsLease)")
+                        .foundBy("ReplicaReadTest#onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum"),
+                new Mutant(
+                                "command-repeated-in-a-new-session",
+                                "A client sends a command in one session only.",
+                                "io/consenso/client/Commands.java",
+                                "if (opened.getSession() != session.getSession()) {",
+                                "if (opened.getSession() < 0) {")
+                        .foundBy("RemoteClientTest#aCommandWhoseSessionHasExpiredIsNotAppliedAgain"),
+                new Mutant(
+                                "command-repeated-with-a-new-number",
+                                "A client repeats a command with its first sequence number.",
+                                "io/consenso/client/Commands.java",
+                                "session = opened;",
+                                "session = opened; unsent.addAll(sent.values()); sent.clear();")
+                        .foundBy("RemoteClientTest#commandsWhoseRepliesAreLostWithTheLeaderAreAppliedOnceAndInOrder"),
+                new Mutant(
+                        "remote-query-answered-locally",
+                        "A query of a remote client is linearizable.",
+                        "io/consenso/runtime/ClientServer.java",
+                        "ReadMode.notOlderThan(Duration.ofNanos(query.getAgeNanosMax()))",
+                        "ReadMode.LOCAL"));
+    }
+}
