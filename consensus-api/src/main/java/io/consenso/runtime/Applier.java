@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
+    private final Replica.Parts parts;
     private final Replication replication;
     private final ReplicatedState machine;
     private final Sessions sessions = new Sessions();
@@ -45,16 +46,17 @@ final class Applier {
     private boolean hasRejected;
 
     /**
-     * @param supported the version that this replica supports
      * @param wake called when the loop lane has something to send
      */
-    Applier(Replication replication, ReplicaOptions options, Version supported, LocalRequests requests, Runnable wake) {
+    Applier(Replica.Parts parts, Replication replication, LocalRequests requests, Runnable wake) {
+        ReplicaOptions options = parts.options();
+        this.parts = parts;
         this.replication = replication;
         proposals = requests.proposals();
         own = requests.session();
         remote = requests.remote();
         this.wake = wake;
-        this.supported = supported;
+        supported = parts.version();
         machine = replication.state();
         decisions = replication instanceof Replication.SemiActive semiActive
                 ? Optional.of(new Decisions(semiActive.state(), options))
@@ -128,11 +130,15 @@ final class Applier {
         version = before.union(to);
         changedAt = atIndex;
         if (version.application() > before.application()) {
-            LOG.info("the group has version {} of the application from entry {} on", version.application(), atIndex);
+            LOG.info(
+                    "{}: the group has version {} of the application from entry {} on",
+                    parts.name(),
+                    version.application(),
+                    atIndex);
             try {
                 machine.versionRaised(version.application());
             } catch (RuntimeException e) {
-                LOG.warn("the state machine's versionRaised() threw at entry {}", atIndex, e);
+                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", parts.name(), atIndex, e);
             }
         }
     }
@@ -194,7 +200,8 @@ final class Applier {
             if (!hasRejected) {
                 hasRejected = true;
                 LOG.warn(
-                        "the state machine threw at entry {}; later exceptions are reported only to callers",
+                        "{}: the state machine threw at entry {}; later exceptions are reported only to callers",
+                        parts.name(),
                         command.index(),
                         e);
             }
@@ -208,7 +215,7 @@ final class Applier {
         try {
             machine.sessionExpired(session, sessions.timeMillis());
         } catch (RuntimeException e) {
-            LOG.warn("the state machine's sessionExpired() threw at entry {}", entry.index(), e);
+            LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", parts.name(), entry.index(), e);
         }
     }
 

@@ -42,6 +42,7 @@ final class ApplyLane {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long QUICK_NANOS = 500_000;
 
+    private final Replica.Parts parts;
     private final ReplicatedState machine;
     private final Applier applier;
     private final LogTail tail;
@@ -90,13 +91,12 @@ final class ApplyLane {
         void wake();
 
         /**
-         * The state was captured at a position and must be written. The group had these members there. The log after
-         * {@code keptFrom} is kept for peers that need it.
+         * The state was captured at a position and must be written. The group had these members there.
          */
         void captured(
                 LogPosition at,
                 Membership members,
-                long keptFrom,
+                SnapshotTrigger.Kept kept,
                 SnapshotHeader header,
                 ReplicatedState.Snapshot state,
                 List<CompletableFuture<SnapshotMeta>> checkpoints);
@@ -121,8 +121,9 @@ final class ApplyLane {
             LocalRequests requests,
             SnapshotTrigger trigger,
             Events events) {
+        this.parts = parts;
         machine = replication.state();
-        applier = new Applier(replication, parts.options(), parts.version(), requests, events::wake);
+        applier = new Applier(parts, replication, requests, events::wake);
         this.tail = tail;
         this.requests = requests;
         reads = requests.reads();
@@ -451,8 +452,10 @@ final class ApplyLane {
         boolean isOverdue = trigger.isOverdue();
         if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, host.nanoTime())) {
             if (isServed && isOverdue) {
-                LOG.warn("catchUpBytesMax of log were written before a peer caught up with its snapshot, so it needs "
-                        + "another one; if this repeats, raise catchUpBytesMax");
+                LOG.warn(
+                        "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
+                                + "needs another one; if this repeats, raise catchUpBytesMax",
+                        parts.name());
             }
             capture();
         }
@@ -473,11 +476,11 @@ final class ApplyLane {
             state = machine.snapshot();
         } catch (Throwable t) {
             trigger.failed(host.nanoTime());
-            LOG.warn("capturing the state at {} failed; retrying later", applied.index(), t);
+            LOG.warn("{}: capturing the state at {} failed; retrying later", parts.name(), applied.index(), t);
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }
-        events.captured(applied, members(), trigger.keptFrom(), header, state, waiting);
+        events.captured(applied, members(), trigger.kept(), header, state, waiting);
     }
 
     private void fail(Throwable cause) {

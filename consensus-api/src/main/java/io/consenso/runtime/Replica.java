@@ -492,7 +492,7 @@ public final class Replica implements AutoCloseable {
         public void captured(
                 LogPosition at,
                 Membership members,
-                long keptFrom,
+                SnapshotTrigger.Kept kept,
                 SnapshotHeader header,
                 ReplicatedState.Snapshot state,
                 List<CompletableFuture<SnapshotMeta>> checkpoints) {
@@ -505,7 +505,7 @@ public final class Replica implements AutoCloseable {
                             state,
                             checkpoints,
                             written -> {
-                                loop.snapshotTaken(written, keptFrom);
+                                loop.snapshotTaken(written, kept);
                                 parts.callbacks().tell(listener -> listener.onSnapshot(written, false));
                             },
                             apply::captureFinished);

@@ -259,12 +259,12 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     /**
-     * Allows the engine to compact the log. Keeps the entries after a snapshot that a peer is fetching or restoring, if
-     * the snapshot ends at {@code keptFrom} or later. Snapshot lane.
+     * Allows the engine to compact the log. Keeps the entries after a snapshot that a peer is fetching or restoring.
+     * Snapshot lane.
      */
-    void snapshotTaken(SnapshotMeta meta, long keptFrom) {
-        long trailingFrom = Math.max(0, meta.index() - parts.options().trailingEntries());
-        long compactTo = Math.min(trailingFrom, snapshots.server().servedIndex(keptFrom));
+    void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+
+        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
         input(() -> engine.snapshotTaken(meta, compactTo));
     }
 

@@ -93,6 +93,10 @@ public final class ReplicaOptions {
         return set.servesClients;
     }
 
+    public long trailingBytesMax() {
+        return set.trailingBytesMax;
+    }
+
     public long cacheBytes() {
         return set.cacheBytes;
     }
@@ -123,6 +127,7 @@ public final class ReplicaOptions {
         private Duration snapshotInterval = Duration.ofHours(1);
         private long largeSnapshotBytes = 128L << 20;
         private long trailingEntries = 1_000;
+        private long trailingBytesMax = 32L << 20;
         private long catchUpBytesMax = 2L << 30;
         private int snapshotChunkBytes = 1 << 20;
         private long snapshotBytesPerSecond = 64L << 20;
@@ -207,6 +212,12 @@ public final class ReplicaOptions {
          */
         public Builder trailingEntries(long entries) {
             trailingEntries = entries;
+            return this;
+        }
+
+        /** Sets about how many bytes the {@link #trailingEntries} may have together. Default: 32 MiB. */
+        public Builder trailingBytesMax(long bytes) {
+            trailingBytesMax = bytes;
             return this;
         }
 
@@ -296,6 +307,7 @@ public final class ReplicaOptions {
             requirePositive("snapshotInterval", snapshotInterval.toNanos());
             requirePositive("largeSnapshotBytes", largeSnapshotBytes);
             requirePositive("trailingEntries + 1", trailingEntries + 1);
+            requirePositive("trailingBytesMax", trailingBytesMax);
             requirePositive("catchUpBytesMax", catchUpBytesMax);
             requirePositive("snapshotChunkBytes", snapshotChunkBytes);
             requirePositive("snapshotBytesPerSecond", snapshotBytesPerSecond);

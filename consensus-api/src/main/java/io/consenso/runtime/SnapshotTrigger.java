@@ -96,9 +96,21 @@ final class SnapshotTrigger {
         return true;
     }
 
-    /** Returns the index after which the log is kept for peers that need it. */
-    long keptFrom() {
-        return marks.keptFrom().index();
+    /**
+     * The part of the log that stays after a snapshot.
+     *
+     * @param trailingFrom the entries after this index always stay
+     * @param servedFrom the entries after this index stay if a peer needs them
+     */
+    record Kept(long trailingFrom, long servedFrom) {}
+
+    /** Returns what stays after the snapshot that has just begun. Assumes that recent entries have the same size. */
+    Kept kept() {
+        Extent before = marksBefore.captured();
+        long entryBytes = (applied.bytes() - before.bytes()) / Math.max(1, applied.index() - before.index());
+        long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
+        return new Kept(
+                Math.max(0, applied.index() - trailing), marks.keptFrom().index());
     }
 
     private boolean isDue(long nowNanos) {

@@ -464,8 +464,8 @@ final class MembershipMutants {
                         "members-left-out-of-the-snapshot",
                         "A snapshot contains the members at its index.",
                         "runtime/ApplyLane",
-                        "events.captured(applied, members(), trigger.keptFrom(), header, state, waiting);",
-                        "events.captured(applied, events.founders(), trigger.keptFrom(), header, state, waiting);",
+                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
+                        "events.captured(applied, events.founders(), trigger.kept(), header, state, waiting);",
                         "ReplicaMembershipTest#theMembersSurviveARestartOfAllReplicas"),
                 mutant(
                         "members-of-a-restored-snapshot-forgotten",

@@ -335,21 +335,21 @@ final class RuntimeMutants {
                         "snapshot-labelled-ahead-of-its-state",
                         "A snapshot contains all entries up to its index (5).",
                         "ApplyLane",
-                        "events.captured(applied, members(), trigger.keptFrom(), header, state, waiting);",
+                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
                         """
                         LogPosition label =
                                 new LogPosition(applied.index() + 1, applied.epoch());
-                        events.captured(label, members(), trigger.keptFrom(), applier.capture(), state, waiting);
+                        events.captured(label, members(), trigger.kept(), applier.capture(), state, waiting);
                         """),
                 mutant(
                         "snapshot-labelled-behind-its-state",
                         "A snapshot contains no entry after its index (5).",
                         "ApplyLane",
-                        "events.captured(applied, members(), trigger.keptFrom(), header, state, waiting);",
+                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
                         """
                         LogPosition label =
                                 new LogPosition(Math.max(1, applied.index() - 1), applied.epoch());
-                        events.captured(label, members(), trigger.keptFrom(), applier.capture(), state, waiting);
+                        events.captured(label, members(), trigger.kept(), applier.capture(), state, waiting);
                         """),
                 mutant(
                         "older-snapshot-replaces-a-newer-one",

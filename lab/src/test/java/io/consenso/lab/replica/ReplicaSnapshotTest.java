@@ -896,4 +896,17 @@ class ReplicaSnapshotTest extends ReplicaTest {
         run(millis / 2);
         assertThat(texts(late)).hasSize(50);
     }
+
+    @Test
+    void fewLargeEntriesStayAfterASnapshot() {
+        options.trailingBytesMax(100_000);
+        PeerId only = start(1);
+        for (int i = 0; i < 100; i++) {
+            propose(only, "x".repeat(10_000));
+        }
+        checkpoint(only);
+        run(100);
+
+        assertThat(log(only).lastIndex() - log(only).floor().index()).isBetween(9L, 11L);
+    }
 }
