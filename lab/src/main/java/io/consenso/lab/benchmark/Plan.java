@@ -20,7 +20,8 @@ final class Plan {
         boolean brief = arguments.contains("short");
         options.put("systems", String.join(",", Systems.names()));
         options.put("rounds", brief ? "1" : "5");
-        options.put("inflight", brief ? "1,64,1024" : "1,16,64,256,1024");
+        // Descending, because a compiler that is still at work disturbs the smallest load most.
+        options.put("inflight", brief ? "1024,64,1" : "1024,256,64,16,1");
         options.put("bytes", brief ? "128" : "128,1024");
         options.put("seconds", brief ? "1" : "5"); // for one figure
         options.put("warmup", brief ? "5" : "90"); // at most, in seconds

@@ -23,6 +23,10 @@ public final class SystemRun {
     private static final int WARM_UP_IN_FLIGHT = 256;
     private static final double STEADY = 1.05;
     private static final int STEADY_SLICES = 4;
+
+    /** While the compilers use the processors, the throughput can stay low for 20 s and then triple. */
+    private static final int WRITE_SECONDS_MIN = 40;
+
     private static final double OPEN_LOOP_SHARE = 0.7;
 
     private final int round;
@@ -92,7 +96,10 @@ public final class SystemRun {
             int seconds = 0;
             int slice = Math.min(plan.number("seconds"), 3);
             double best = 0;
-            for (int steady = 0; steady < STEADY_SLICES && seconds < plan.number("warmup"); steady++) {
+            int secondsMin = reads || Systems.isLimit(name) ? 0 : WRITE_SECONDS_MIN;
+            for (int steady = 0;
+                    (steady < STEADY_SLICES || seconds < secondsMin) && seconds < plan.number("warmup");
+                    steady++) {
                 double rate = load.measure(slice).perSecond();
                 seconds += slice;
                 if (rate > best * STEADY) {
