@@ -35,6 +35,9 @@ public final class Smoke implements Callable<Integer> {
             description = "For how many seconds the name server does not answer; 20 by default.")
     private int hangSeconds;
 
+    @Option(names = "--short", description = "Runs the scenarios that hardly depend on the engine with one of them.")
+    private boolean isShort;
+
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
     private Path launcher;
 
@@ -64,6 +67,11 @@ public final class Smoke implements Callable<Integer> {
     /** A test with real nodes. It throws if it fails. */
     interface Scenario {
         String name();
+
+        /** Returns whether a short run also uses each engine. */
+        default boolean needsEachEngine() {
+            return false;
+        }
 
         /**
          * Runs the scenario.
@@ -109,7 +117,10 @@ public final class Smoke implements Callable<Integer> {
         int failed = 0;
         for (Protocol protocol : protocols) {
             for (Scenario scenario : scenarios) {
-                failed += passes(scenario, protocol) ? 0 : 1;
+                Protocol inTurn = protocols.get(scenarios.indexOf(scenario) % protocols.size());
+                if (!isShort || scenario.needsEachEngine() || protocol == inTurn) {
+                    failed += passes(scenario, protocol) ? 0 : 1;
+                }
             }
         }
         return failed == 0 ? 0 : 1;
