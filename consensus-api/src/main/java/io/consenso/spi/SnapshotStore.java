@@ -21,7 +21,7 @@ import java.util.Optional;
 public interface SnapshotStore {
     /**
      * Returns the newest complete snapshot. Throws {@link java.io.UncheckedIOException} if there is one that may be
-     * damaged.
+     * damaged. Must not wait for the disk.
      */
     Optional<Stored> latest();
 

@@ -38,8 +38,8 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
     private final SnapshotOwner owner;
     private final LogView log;
     private final DiskReserve reserve;
-    private @Nullable StoredSnapshot newest;
-    private @Nullable IOException damage;
+    private volatile @Nullable StoredSnapshot newest;
+    private volatile @Nullable IOException damage;
     private @Nullable SnapshotWriting creating;
     private @Nullable SnapshotWriting fetching;
     private boolean isClosed;
@@ -102,7 +102,9 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
                 }
                 accept(snapshot);
             } catch (IOException e) {
-                damage = damage == null ? e : damage;
+                if (damage == null) {
+                    damage = e;
+                }
             }
         }
         if (newest != null) {
@@ -145,9 +147,10 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
     }
 
     @Override
-    public synchronized Optional<Stored> latest() {
-        if (damage != null) {
-            throw new UncheckedIOException(damage);
+    public Optional<Stored> latest() {
+        IOException found = damage;
+        if (found != null) {
+            throw new UncheckedIOException(found);
         }
         return Optional.ofNullable(newest).map(snapshot -> snapshot.file.stored());
     }

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,19 @@ final class SnapshotDirectoryTest {
             create(storage, 5);
             create(storage, 6);
             assertThat(files()).containsExactly(name(6));
+        }
+    }
+
+    /** The store holds its lock while it syncs. The status of a replica must not wait for a disk that hangs. */
+    @Test
+    void tellsTheLatestSnapshotWithoutItsLock() throws Exception {
+        try (RocksStorage storage = open()) {
+            Stored stored = create(storage, 5);
+            SnapshotStore snapshots = storage.snapshots("g/1");
+            synchronized (snapshots) {
+                assertThat(CompletableFuture.supplyAsync(snapshots::latest).get(5, TimeUnit.SECONDS))
+                        .contains(stored);
+            }
         }
     }
 

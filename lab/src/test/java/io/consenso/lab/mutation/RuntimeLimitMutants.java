@@ -163,7 +163,7 @@ final class RuntimeLimitMutants {
                         "A failed snapshot does not halt the replica.",
                         "ApplyLane",
                         """
-                LOG.warn("capturing the state at {} failed; retrying later", applied.index(), t);
+                LOG.warn("{}: capturing the state at {} failed; retrying later", parts.name(), applied.index(), t);
                 """,
                         "fail(t);",
                         "ReplicaSnapshotTest#aStateThatCannotBeCapturedCostsASnapshotAndNoReplica"),
