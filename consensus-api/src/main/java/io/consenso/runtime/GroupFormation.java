@@ -256,9 +256,10 @@ final class GroupFormation {
         return setup.founders().map(Membership::voters).orElse(Collections.emptySortedSet());
     }
 
+    /** Warns only after several seconds, because processes never start at the same moment. */
     private void logMissing(List<PeerId> missing) {
         Set<PeerId> now = Set.copyOf(missing);
-        if (!isMember() && !isLossLogged && retryDelayNanos > RETRY_NANOS && !now.equals(missingLogged)) {
+        if (!isMember() && !isLossLogged && retryDelayNanos >= RETRY_NANOS_MAX / 2 && !now.equals(missingLogged)) {
             missingLogged = now;
             LOG.warn(
                     "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
@@ -488,7 +489,7 @@ final class GroupFormation {
             LOG.warn(
                     "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "
                             + "If it was started with a wrong directory, restart it with the right one. If the storage "
-                            + "is lost, call replaceStorage({}) on the leader",
+                            + "is lost, call replaceStorage({}) on the leader, or run consenso replace-disk",
                     parts.name(),
                     parts.self(),
                     parts.self());

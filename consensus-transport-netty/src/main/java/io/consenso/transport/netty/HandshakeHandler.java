@@ -235,7 +235,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void giveUp(ChannelHandlerContext ctx, String reason) {
         if (!isOver) {
             finish();
-            if (dialed != null) {
+            if (dialed != null && endpoint.options().isClient()) {
+                // The user of a client does not see the log of the member.
+                warn(ctx, reason + "; if this repeats, check that both sides use TLS or neither does");
+            } else if (dialed != null) {
                 endpoint.log().cannotConnect(dialed.peer(), reason);
             } else {
                 endpoint.log()

@@ -205,6 +205,9 @@ class TlsTest {
     @Test
     void aClientNeedsACertificateByDefault() throws Exception {
         start(A);
+        try (NettyTransport plain = NettyTransport.client(cluster.get(A).address())) {
+            awaitWarning(plain.self().value(), "check that both sides use TLS");
+        }
         try (NettyTransport client = client(TlsOptions.anonymous(directory.resolve("a/ca.crt")))) {
             awaitWarning(client.self().value(), "has no certificate from a trusted authority");
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
@@ -188,6 +189,11 @@ final class KvNode implements Closeable {
                     self,
                     epoch,
                     leader.map(PeerId::value).orElse("none"));
+        }
+
+        @Override
+        public void onMembership(Membership members) {
+            LOG.info("{}: the members are {}{}", self, members, members.contains(self) ? "" : ", without this node");
         }
 
         @Override

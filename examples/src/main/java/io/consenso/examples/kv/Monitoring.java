@@ -25,7 +25,8 @@ final class Monitoring {
             String text = health.problem().orElse("ready") + "\n";
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> WebServer.answer(exchange, 200, registry.scrape());
-                case "/live" -> WebServer.answer(exchange, health.isLive() ? 200 : 503, text);
+                case "/live" ->
+                    WebServer.answer(exchange, health.isLive() ? 200 : 503, health.isLive() ? "live\n" : text);
                 case "/ready" -> WebServer.answer(exchange, health.isReady() ? 200 : 503, text);
                 default -> WebServer.answer(exchange, 404, "use /metrics, /live or /ready\n");
             }
