@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
 /**
- * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like those
- * of {@link io.consenso.runtime.Replica}, and may take up to ten minutes. With TLS, all operations except those that read
- * the status need the certificate of an administrator. Thread-safe.
+ * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like
+ * those of {@link io.consenso.runtime.Replica}, and may take up to ten minutes. With TLS, all operations except those
+ * that read the status need the certificate of an administrator. Thread-safe.
  */
 public final class Admin {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -115,8 +115,8 @@ public final class Admin {
     }
 
     /**
-     * Writes a backup that contains all commands that were acknowledged before this call. {@link Backup#restore} reads it.
-     * Does not close the stream. If the future fails, discard what was written and try again.
+     * Writes a backup that contains all commands that were acknowledged before this call. {@link Backup#restore} reads
+     * it. Does not close the stream. If the future fails, discard what was written and try again.
      */
     public CompletableFuture<Backup> backup(OutputStream out) {
         return client.call(

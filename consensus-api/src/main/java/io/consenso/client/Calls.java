@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The requests of a client, other than commands, that have no reply yet. Each is repeated until its deadline. A change of
- * the group goes to another replica only if the first one has said that it does not lead. Client lane only.
+ * The requests of a client, other than commands, that have no reply yet. Each is repeated until its deadline. A change
+ * of the group goes to another replica only if the first one has said that it does not lead. Client lane only.
  */
 final class Calls {
     /** How long a replica may work on a snapshot or a change of the members. */

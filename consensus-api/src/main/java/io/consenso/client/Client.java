@@ -98,9 +98,9 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Submits a command. The group applies it once, also if the leader changes. Commands are applied in the order of the
-     * calls, and need not wait for each other. If the future fails with a {@link ConsensusException}, the exception says
-     * whether the command may have been applied.
+     * Submits a command. The group applies it once, also if the leader changes. Commands are applied in the order of
+     * the calls, and need not wait for each other. If the future fails with a {@link ConsensusException}, the exception
+     * says whether the command may have been applied.
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
         long deadline = host.nanoTime() + options.requestTimeout().toNanos();
@@ -242,8 +242,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Fails the unanswered requests: commands that were sent with {@code OutcomeUnknown}, others with {@code Halted}. Does
-     * not close the transport. Calling it again has no effect.
+     * Fails the unanswered requests: commands that were sent with {@code OutcomeUnknown}, others with {@code Halted}.
+     * Does not close the transport. Calling it again has no effect.
      */
     @Override
     public void close() {

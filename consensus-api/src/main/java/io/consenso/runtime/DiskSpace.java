@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides what a replica does while disks are nearly full. Each frame of the engine says whether its sender has space. A
- * leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
+ * Decides what a replica does while disks are nearly full. Each frame of the engine says whether its sender has space.
+ * A leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
  * Loop lane only, except {@link #refusal}.
  */
 final class DiskSpace {

@@ -263,7 +263,6 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      * Snapshot lane.
      */
     void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
-
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
         input(() -> engine.snapshotTaken(meta, compactTo));
     }

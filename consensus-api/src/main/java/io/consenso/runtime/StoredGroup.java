@@ -32,7 +32,8 @@ public final class StoredGroup {
     /**
      * A decoded log entry.
      *
-     * @param values the commands. In the other styles of replication, each decision or reply follows its command or update
+     * @param values the commands. In the other styles of replication, each decision or reply follows its command or
+     *     update
      */
     public record Content(Entry entry, List<Bytes> values) {}
 

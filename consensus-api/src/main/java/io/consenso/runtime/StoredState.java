@@ -113,8 +113,8 @@ final class StoredState {
     }
 
     /**
-     * Throws {@link IllegalArgumentException} if this storage contains a backup, and the replica was not started as the only
-     * voter. Other founders would lack the backup and could elect a leader without it.
+     * Throws {@link IllegalArgumentException} if this storage contains a backup, and the replica was not started as the
+     * only voter. Other founders would lack the backup and could elect a leader without it.
      */
     void requireRestored(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
         if (isRestored && ofSnapshot.isEmpty()) {
@@ -268,7 +268,9 @@ final class StoredState {
         return membership.map(Membership::index).orElse(0L);
     }
 
-    /** Returns whether the log contains this replica. False until a new member has received enough of it. Any thread. */
+    /**
+     * Returns whether the log contains this replica. False until a new member has received enough of it. Any thread.
+     */
     boolean isListed() {
         return isListed;
     }

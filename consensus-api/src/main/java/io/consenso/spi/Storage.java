@@ -41,9 +41,9 @@ public interface Storage extends Closeable {
     void write(List<GroupBatch> batches) throws IOException;
 
     /**
-     * Returns whether enough space is free for commands. If not, the node soon writes only what elections and changes of
-     * the members need, so the storage must keep a reserve of several megabytes. The node calls this after each write,
-     * and twice per second while it returns false, never during a write. By default, true.
+     * Returns whether enough space is free for commands. If not, the node soon writes only what elections and changes
+     * of the members need, so the storage must keep a reserve of several megabytes. The node calls this after each
+     * write, and twice per second while it returns false, never during a write. By default, true.
      */
     default boolean hasSpace() {
         return true;

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Publishes the state of a replica. The names are the same for all engines. Reading them never waits for the disk or the
- * state machine.
+ * Publishes the state of a replica. The names are the same for all engines. Reading them never waits for the disk or
+ * the state machine.
  *
  * <pre>{@code
  * new ReplicaMetrics(replica, "orders", node.self()).bindTo(registry);

@@ -91,8 +91,9 @@ public final class RocksOptions {
         }
 
         /**
-         * Sets how many bytes of the disk must stay free. Below this mark, the replicas accept no commands until a quarter
-         * more is free. Use more than two files of the journal, or 0 to write until a write fails. Default: 64 MiB.
+         * Sets how many bytes of the disk must stay free. Below this mark, the replicas accept no commands until a
+         * quarter more is free. Use more than two files of the journal, or 0 to write until a write fails. Default: 64
+         * MiB.
          */
         public Builder freeBytesMin(long bytes) {
             freeBytesMin = bytes;

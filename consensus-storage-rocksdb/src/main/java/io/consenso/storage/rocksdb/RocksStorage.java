@@ -154,8 +154,8 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Moves all data of a closed storage to a new subdirectory and returns it. The next opening creates an empty storage.
-     * After a crash in between, it is refused.
+     * Moves all data of a closed storage to a new subdirectory and returns it. The next opening creates an empty
+     * storage. After a crash in between, it is refused.
      */
     @SuppressWarnings("try") // the lock is only held
     public static Path moveAside(Path directory) throws IOException {

@@ -29,7 +29,9 @@ final class Dialer {
     /** The other peer connects if the first one has not tried for this number of the longest pauses. */
     private static final int SILENT_PAUSES = 8;
 
-    /** Attempts pause if nothing was sent to the peer for this number of the longest pauses. It may have been removed. */
+    /**
+     * Attempts pause if nothing was sent to the peer for this number of the longest pauses. It may have been removed.
+     */
     private static final int UNUSED_PAUSES = 240;
 
     private final Endpoint endpoint;

@@ -37,7 +37,9 @@ record TlsFiles(String trusted, String certificate, String key) {
                 : new TlsFiles(trusted, Files.readString(own.certificate()), Files.readString(own.key()));
     }
 
-    /** Checks the files. The own certificate must be valid now, fit the key, and name this process if it is a member. */
+    /**
+     * Checks the files. The own certificate must be valid now, fit the key, and name this process if it is a member.
+     */
     SSLContext toContext(NettyOptions options) throws GeneralSecurityException, IOException {
         KeyStore authorities = emptyStore();
         for (X509Certificate authority : certificates(trusted)) {

@@ -13,8 +13,8 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Another program takes all free space of the leader's disk, then that of a majority, and then frees it. No node may end,
- * reads must continue, and no acknowledged write may be lost.
+ * Another program takes all free space of the leader's disk, then that of a majority, and then frees it. No node may
+ * end, reads must continue, and no acknowledged write may be lost.
  */
 final class FullDiskScenario implements Smoke.Scenario {
     private static final int WRITES = 500;
