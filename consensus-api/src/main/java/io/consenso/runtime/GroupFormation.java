@@ -272,8 +272,11 @@ final class GroupFormation {
     private void sendHello(PeerId peer) {
         if (invited.containsKey(peer)) {
             frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction(0, invitation));
-        } else {
+        } else if (isMember()) {
             frames.send(peer, Envelope.Kind.HELLO, introduction());
+        } else {
+            // The storage of the peer that this replica knows may be lost.
+            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction());
         }
     }
 
@@ -336,9 +339,8 @@ final class GroupFormation {
         return switch (envelope.kind()) {
             case STORAGE_MISMATCH, STORAGE_REPLACED -> true;
             case CONFIG_MISMATCH -> !isOther(from, storageId);
-            // An invitation also counts if its sender has a new storage.
-            case HELLO -> !isMember() || !refuses(from, storageId);
-            case HELLO_CONFIRMED -> !refuses(from, storageId);
+            // An invitation or a confirmation also counts if its sender has a new storage.
+            case HELLO, HELLO_CONFIRMED -> !isMember() || !refuses(from, storageId);
             case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED ->
                 isMember() && isKnown && !refuses(from, storageId);
         };
@@ -445,7 +447,7 @@ final class GroupFormation {
         stored.learn(from, storageId);
         invited.replace(from, storageId);
         confirmed.add(from);
-        if (introduction.getMember()) {
+        if (introduction.getMember() && !isOther(from, storageId)) {
             confirmedByMembers.add(from);
         }
         joinIfConfirmed();

@@ -126,6 +126,37 @@ class ReplicaFormationTest extends ReplicaTest {
         }
     }
 
+    /** The voter has stored the id of the lost storage, which can no longer confirm it. */
+    @Test
+    void aVoterThatCrashedWhileFormingJoinsAfterAnotherHasLostItsDisk() {
+        int formed = 0;
+        for (int effects = 1; effects <= 30; effects++) {
+            prepare(3, effects);
+            node(N1).start();
+            node(N3).start();
+            run(100);
+            node(N2).start();
+            node(N2).crashAfterEffects(effects);
+            run(5_000);
+            if (cluster.leader().isEmpty() || node(N2).disk().everIndex() > 0) {
+                continue;
+            }
+            formed++;
+            propose(N1, "a");
+
+            cluster.crash(N3);
+            node(N3).disk().wipe();
+            restart(N3);
+            restart(N2);
+            cluster.awaitLeader(SOON);
+
+            propose(N2, "b");
+            assertThat(texts(N2)).containsExactly("a", "b");
+            assertThat(log(N3).lastIndex()).isZero();
+        }
+        assertThat(formed).isPositive();
+    }
+
     @Test
     void aGroupIsFormedWhateverCrashesMeanwhile() {
         for (long seed = 1; seed <= 50; seed++) {
