@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 record JournalRecord(Segment segment, long at, int length, long sequence, long incarnation) {
     static final int HEADER = 3 * Long.BYTES + 2 * Integer.BYTES;
     private static final int CHECKSUM = HEADER - Integer.BYTES;
+    private static final byte[] ZEROS = new byte[Journal.BLOCK];
 
     /** Writes the header of a complete record, and zeros up to the next block. The record begins at offset 0. */
     static void seal(ByteBuffer record, long storageId, long incarnation, long sequence) {
@@ -32,10 +33,7 @@ record JournalRecord(Segment segment, long at, int length, long sequence, long i
                 .putLong(2 * Long.BYTES, sequence)
                 .putInt(3 * Long.BYTES, end - HEADER);
         record.putInt(CHECKSUM, checksum(record, 0, end));
-        while (record.position() % Journal.BLOCK != 0) {
-            record.put((byte) 0);
-        }
-        record.flip();
+        record.put(ZEROS, 0, Math.floorMod(-end, Journal.BLOCK)).flip();
     }
 
     private static int checksum(ByteBuffer buffer, int at, int end) {
@@ -49,9 +47,10 @@ record JournalRecord(Segment segment, long at, int length, long sequence, long i
      * Returns the valid records of this storage in a segment whose sequence number is not below {@code from}. Reads
      * everything, because valid records may follow damaged ones.
      */
-    static List<JournalRecord> find(Segment segment, long storageId, long from) throws IOException {
+    static List<JournalRecord> find(SegmentReader reader, Segment segment, long storageId, long from)
+            throws IOException {
         List<JournalRecord> found = new ArrayList<>();
-        ByteBuffer content = ByteBuffer.wrap(segment.read(0, Math.toIntExact(segment.size())));
+        ByteBuffer content = reader.read(segment, 0, Math.toIntExact(segment.size()));
         int at = 0;
         while (at < content.capacity()) {
             boolean isCandidate = content.getLong(at) == storageId && content.getLong(at + 2 * Long.BYTES) >= from;

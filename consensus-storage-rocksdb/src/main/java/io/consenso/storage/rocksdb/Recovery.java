@@ -23,6 +23,7 @@ final class Recovery {
     private final Identity identity;
     private final Database database;
     private final LogTable table;
+    private final SegmentReader reader = new SegmentReader(READ_BYTES);
     private final ByteBuffer entryKey = ByteBuffer.allocateDirect(Keys.LENGTH);
     private ByteBuffer value = ByteBuffer.allocateDirect(256 << 10);
 
@@ -55,7 +56,7 @@ final class Recovery {
         check(records, stored, Math.max(acknowledged, stored.sequence()));
         LinkedHashSet<Segment> needed = new LinkedHashSet<>();
         JournalRecord last = null;
-        SegmentReader reader = new SegmentReader(READ_BYTES);
+
         for (JournalRecord record : records) {
             if (last != null && last.sequence() != record.sequence()) {
                 table.apply(last.sequence(), last.changes(last.content(reader)));
@@ -90,7 +91,7 @@ final class Recovery {
     private List<JournalRecord> records(List<Segment> segments, long from) throws IOException {
         List<JournalRecord> records = new ArrayList<>();
         for (Segment segment : segments) {
-            records.addAll(JournalRecord.find(segment, identity.storageId(), from));
+            records.addAll(JournalRecord.find(reader, segment, identity.storageId(), from));
         }
         records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparing(JournalRecord::incarnation));
         return records;

@@ -64,13 +64,11 @@ final class Segment {
     }
 
     /** Opens a file of its own, because an interrupt of the reading thread would close a shared channel. */
-    byte[] read(long at, int bytes) throws IOException {
-        byte[] content = new byte[bytes];
+    void read(long at, byte[] target, int bytes) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
             file.seek(at);
-            file.readFully(content);
+            file.readFully(target, 0, bytes);
         }
-        return content;
     }
 
     @Override

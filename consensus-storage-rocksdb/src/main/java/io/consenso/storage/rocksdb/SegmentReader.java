@@ -11,6 +11,7 @@ final class SegmentReader {
     private final int aheadBytes;
     private @Nullable Segment segment;
     private long at;
+    private int length;
     private byte[] content = new byte[0];
 
     /** @param aheadBytes how much to read at once, if less is requested; segments that are not longer are read completely */
@@ -18,10 +19,16 @@ final class SegmentReader {
         this.aheadBytes = aheadBytes;
     }
 
+    /** The result is valid until the next call. */
     ByteBuffer read(Segment wanted, long from, int bytes) throws IOException {
-        if (wanted != segment || from < at || from + bytes > at + content.length) {
+        if (wanted != segment || from < at || from + bytes > at + length) {
+            segment = null;
             at = aheadBytes >= wanted.size() ? 0 : from;
-            content = wanted.read(at, (int) Math.max(bytes, Math.min(aheadBytes, wanted.size() - at)));
+            length = (int) Math.max(bytes, Math.min(aheadBytes, wanted.size() - at));
+            if (length > content.length) {
+                content = new byte[length];
+            }
+            wanted.read(at, content, length);
             segment = wanted;
         }
         return ByteBuffer.wrap(content, (int) (from - at), bytes).slice();

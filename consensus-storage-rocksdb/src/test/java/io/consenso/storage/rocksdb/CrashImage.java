@@ -51,7 +51,7 @@ record CrashImage(Path directory) {
         long storageId = Identity.read(directory).orElseThrow().storageId();
         List<JournalRecord> records = new ArrayList<>();
         for (Segment segment : SegmentPool.list(directory.resolve("log/journal"))) {
-            records.addAll(JournalRecord.find(segment, storageId, 1));
+            records.addAll(JournalRecord.find(new SegmentReader(0), segment, storageId, 1));
         }
         records.sort(Comparator.comparingLong(JournalRecord::sequence));
         return records;

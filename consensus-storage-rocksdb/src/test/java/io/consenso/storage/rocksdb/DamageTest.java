@@ -69,7 +69,8 @@ final class DamageTest {
             void damage(CrashImage image) throws IOException {
                 JournalRecord last = image.lastRecord();
                 JournalRecord first = image.records().get(0);
-                byte[] stale = first.segment().read(first.at(), Journal.BLOCK);
+                byte[] stale = new byte[Journal.BLOCK];
+                first.segment().read(first.at(), stale, stale.length);
                 Damage.write(image.journal(), last.end(), stale);
             }
         },
@@ -119,7 +120,8 @@ final class DamageTest {
             void damage(CrashImage image) throws IOException {
                 JournalRecord middle = middle(image);
                 JournalRecord first = image.records().get(0);
-                byte[] stale = first.segment().read(first.at(), Journal.BLOCK);
+                byte[] stale = new byte[Journal.BLOCK];
+                first.segment().read(first.at(), stale, stale.length);
                 Damage.write(middle.segment().path(), middle.at(), stale);
             }
         },

@@ -102,7 +102,8 @@ final class TornTailTest {
             after = CrashImage.take(source, root.resolve("after"));
         }
         JournalRecord last = after.lastRecord();
-        byte[] written = last.segment().read(last.at(), (int) (last.end() - last.at()));
+        byte[] written = new byte[(int) (last.end() - last.at())];
+        last.segment().read(last.at(), written, written.length);
         int sectors = (JournalRecord.HEADER + last.length() + 511) / 512;
         assertThat(sectors).isGreaterThan(8);
         Random random = new Random(1);
