@@ -20,9 +20,10 @@ import java.util.List;
  * @param addressee the receiver's storage id, as known to the sender, or {@link #ANY_STORAGE}
  * @param version the version that the sender supports
  * @param disks the state of the disks, in frames of the engine
+ * @param slowdown that of the sender's {@link EngineClock}, in frames of the engine
  * @param content a slice of the frame
  */
-record Envelope(Kind kind, long storageId, long addressee, Version version, Disks disks, Bytes content) {
+record Envelope(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown, Bytes content) {
     /** The frame may be processed with any storage of the receiver. */
     static final long ANY_STORAGE = 0;
 
@@ -86,7 +87,12 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Disk
     }
 
     /** Returns the prefix for frames of one kind between two storages. */
-    static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks) {
+    static Bytes prefix(Kind kind, long storageId, long addressee, Version version) {
+        return prefix(kind, storageId, addressee, version, Disks.UNKNOWN, 0);
+    }
+
+    /** Returns a prefix with the state of the sender. The slowdown and the flags for space share the last byte. */
+    static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown) {
         return Bytes.wrap(ByteBuffer.allocate(LENGTH)
                 .put(kind.code)
                 .putLong(storageId)
@@ -95,7 +101,7 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Disk
                 .putInt(version.application())
                 .putLong(disks.ownCount())
                 .putLong(disks.seenCount())
-                .put(disks.space())
+                .put((byte) (slowdown << 4 | disks.space()))
                 .array());
     }
 
@@ -116,12 +122,14 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Disk
             throw new MalformedFrameException("the frame is too short: " + frame.length() + " bytes");
         }
         ByteBuffer fields = frame.asByteBuffer();
+        int last = Byte.toUnsignedInt(fields.get(fields.position() + LENGTH - 1));
         return new Envelope(
                 Kind.of(fields.get()),
                 fields.getLong(),
                 fields.getLong(),
                 new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt()),
-                new Disks(fields.getLong(), fields.getLong(), fields.get()),
+                new Disks(fields.getLong(), fields.getLong(), (byte) (last & 0xf)),
+                last >> 4,
                 frame.slice(LENGTH));
     }
 }

@@ -33,14 +33,15 @@ final class FrameSender {
      * @param writeCount the write count that is durable when they are sent
      */
     <M> List<Prepared> prepare(
-            List<Ready.Send<M>> messages, EngineFactory.Codec<M> codec, long writeCount, byte space) {
+            List<Ready.Send<M>> messages, EngineFactory.Codec<M> codec, long writeCount, byte space, int slowdown) {
         List<Prepared> prepared = new ArrayList<>(messages.size());
         for (Ready.Send<M> send : messages) {
             M message = send.message();
             long addressee = stored.engineAddressOf(send.to());
             Envelope.Disks disks =
                     new Envelope.Disks(writeCount, stored.counts().seen(send.to(), addressee), space);
-            Bytes prefix = Envelope.prefix(Envelope.Kind.ENGINE, stored.storageId(), addressee, parts.version(), disks);
+            Bytes prefix = Envelope.prefix(
+                    Envelope.Kind.ENGINE, stored.storageId(), addressee, parts.version(), disks, slowdown);
             prepared.add(new Prepared(send.to(), prefix, () -> codec.encode(message)));
         }
         return prepared;
@@ -74,7 +75,7 @@ final class FrameSender {
     }
 
     private Bytes prefix(Envelope.Kind kind, long addressee) {
-        return Envelope.prefix(kind, stored.storageId(), addressee, parts.version(), Envelope.Disks.UNKNOWN);
+        return Envelope.prefix(kind, stored.storageId(), addressee, parts.version());
     }
 
     private void send(PeerId to, Bytes prefix, Frame content) {

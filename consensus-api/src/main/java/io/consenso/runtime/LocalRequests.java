@@ -138,12 +138,12 @@ final class LocalRequests {
     }
 
     /** Returns when the loop lane must run for the open requests, or {@link Long#MAX_VALUE}. Loop lane. */
-    long wakeAt(long nowNanos) {
+    long wakeAt(long nowNanos, EngineClock clock) {
         if (isIdle()) {
             return Long.MAX_VALUE;
         }
         long dueAt = Math.min(proposals.dueAt(), reads.dueAt());
-        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + CHECK_NANOS, dueAt));
+        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + clock.stretch(CHECK_NANOS), dueAt));
     }
 
     boolean isIdle() {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class Node implements AutoCloseable {
     private final Host host;
     private final LogLane log;
     private final AtomicLong cachedBytes = new AtomicLong();
+    private final AtomicInteger awakeGroups = new AtomicInteger();
 
     /** The groups in use, with their replica once it has started. Guarded by this, like the fields below. */
     private final Map<String, Optional<Replica>> groups = new LinkedHashMap<>();
@@ -187,5 +189,10 @@ public final class Node implements AutoCloseable {
     /** Returns the size of the log entries that all groups keep in memory. */
     AtomicLong cachedBytes() {
         return cachedBytes;
+    }
+
+    /** Returns the number of replicas that do not sleep. */
+    AtomicInteger awakeGroups() {
+        return awakeGroups;
     }
 }

@@ -67,6 +67,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final LeadershipTransfer transfer;
     private final VersionAgreement versions;
     private final MembershipRequests changes;
+    private final EngineClock clock;
     private final Sleep sleep;
     private final DiskSpace space;
 
@@ -137,10 +138,18 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         members.ifPresent(formation::follow);
         versions = new VersionAgreement(parts.self(), parts.version());
         changes = new MembershipRequests(parts, log.stored(), formation, setup.engine(), versions, apply::version);
-        long sleepAfter =
-                setup.engine().mayPause() ? parts.options().sleepAfter().toNanos() : Long.MAX_VALUE;
-        sleep = new Sleep(parts.self(), frames, sleepAfter, parts.host().nanoTime());
+        boolean mayPause = setup.engine().mayPause();
+        long now = parts.host().nanoTime();
+        clock = new EngineClock(
+                parts.node().awakeGroups(), mayPause ? parts.options().groupsAtFullSpeed() : Integer.MAX_VALUE, now);
+        sleep = new Sleep(
+                parts.self(),
+                frames,
+                clock,
+                mayPause ? parts.options().sleepAfter().toNanos() : Long.MAX_VALUE,
+                now);
         beginIfMember();
+        clock.start(now);
     }
 
     /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
@@ -156,7 +165,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                             log.stored().engine(),
                             log.tail(),
                             parts.host().random(),
-                            sleep.engineTime(parts.host().nanoTime())));
+                            clock.time(parts.host().nanoTime())));
         }
     }
 
@@ -253,6 +262,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         input(() -> {
             versions.disconnected(peer);
             space.disconnected(peer);
+            clock.disconnected(peer);
             sleep.onDisconnect(peer, progress, parts.host().nanoTime());
             engine.disconnected(peer);
         });
@@ -330,6 +340,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         ended = true;
         parts.transport().unsubscribe(parts.group());
         inbox.clear();
+        clock.stop(parts.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
         // A stopped replica is not a leader and reports no leader.
@@ -375,7 +386,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         try {
             takeInputs();
             long now = parts.host().nanoTime();
-            engine.tick(sleep.engineTime(now));
+            engine.tick(clock.time(now));
             for (Input input : taken) {
                 input.run();
             }
@@ -459,8 +470,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             formation.follow(ready.progress().membership());
         }
         log.stored().raise(apply.version());
+        clock.follow(ready, now);
         Log.Batch change = log.append(ready);
-        frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags()));
+        frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags(), clock.slowdown()));
         write(ready, change);
         Progress before = progress;
         progress = ready.progress();
@@ -472,15 +484,14 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         } else {
             log.tail().applied(apply.applied().index());
         }
-        long engineAt = sleep.wakeAt(ready.wakeAtNanos());
-        armTimer(Math.min(Math.min(engineAt, sleepAt), formation.introduce(now)), now);
+        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), formation.introduce(now)), now);
     }
 
     /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
     private void write(Ready<M> ready, Log.Batch change) {
         long count = log.writeCount();
-        List<FrameSender.Prepared> promises =
-                new ArrayList<>(frames.prepare(ready.sendAfterPersist(), codec, count, space.flags()));
+        List<FrameSender.Prepared> promises = new ArrayList<>(
+                frames.prepare(ready.sendAfterPersist(), codec, count, space.flags(), clock.slowdown()));
         promises.addAll(formation.takeConfirmations());
         if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
             frames.send(promises);
@@ -581,7 +592,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         boolean isSteady =
                 transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
-        long wakeAt = Math.min(wakeIfIdleAt, Math.min(requests.wakeAt(now), changesAt));
+        long wakeAt = Math.min(wakeIfIdleAt, Math.min(requests.wakeAt(now, clock), changesAt));
         if (wakeAt < timerAtNanos) {
             timerAtNanos = wakeAt;
             lane.after(Math.max(0, wakeAt - now), () -> {
@@ -640,6 +651,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                         .counts()
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());
                 space.heard(from, envelope.disks().space());
+                clock.heard(from, envelope.slowdown());
                 log.stored().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }

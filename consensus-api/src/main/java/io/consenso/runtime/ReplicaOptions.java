@@ -113,6 +113,10 @@ public final class ReplicaOptions {
         return set.sleepAfter;
     }
 
+    public int groupsAtFullSpeed() {
+        return set.groupsAtFullSpeed;
+    }
+
     /** Collects settings. Each one that is not set keeps its default. */
     public static final class Builder implements Cloneable {
         private int commandBytesMax = 4 << 20;
@@ -135,6 +139,7 @@ public final class ReplicaOptions {
         private List<PeerId> preferredLeaders = List.of();
         private int version = 1;
         private Duration sleepAfter = Duration.ofSeconds(15);
+        private int groupsAtFullSpeed = 128;
         private boolean servesClients;
 
         private Builder() {}
@@ -285,6 +290,17 @@ public final class ReplicaOptions {
         }
 
         /**
+         * Sets how many groups of the node may be awake before the timers of this group's engine slow down. With up to
+         * twice as many, the heartbeat interval and the election timeout double, and so on up to 64 times. If the
+         * connection to the leader ends, the delay of the election grows only a quarter as much. Groups with leases
+         * never slow down. Default: 128.
+         */
+        public Builder groupsAtFullSpeed(int groups) {
+            groupsAtFullSpeed = groups;
+            return this;
+        }
+
+        /**
          * Sets whether remote clients and the {@code consenso} command may use the group. Without TLS, every program
          * that can connect may then read and change it. Set the same on all members. Default: false.
          */
@@ -314,6 +330,7 @@ public final class ReplicaOptions {
             requirePositive("cacheBytes", cacheBytes);
             requirePositive("version", version);
             requirePositive("sleepAfter", sleepAfter.toNanos());
+            requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
             return new ReplicaOptions(copy());
         }
 

@@ -34,13 +34,12 @@ final class Sleep {
 
     private final PeerId self;
     private final FrameSender frames;
+    private final EngineClock clock;
     private final long afterNanos;
     private long leaderHeardAt;
     private long idleSince;
     private long commitIndex;
     private boolean isAsleep;
-    private long asleepSince;
-    private long sleptNanos;
 
     // Used only by a leader.
     private long answersUntil = Long.MAX_VALUE;
@@ -50,9 +49,10 @@ final class Sleep {
     /**
      * @param afterNanos how long a group must be idle; {@link Long#MAX_VALUE} if it must not sleep
      */
-    Sleep(PeerId self, FrameSender frames, long afterNanos, long nowNanos) {
+    Sleep(PeerId self, FrameSender frames, EngineClock clock, long afterNanos, long nowNanos) {
         this.self = self;
         this.frames = frames;
+        this.clock = clock;
         this.afterNanos = afterNanos;
         idleSince = nowNanos;
         leaderHeardAt = nowNanos;
@@ -62,23 +62,13 @@ final class Sleep {
         return isAsleep;
     }
 
-    /** Returns the time for the engine, which does not include the time that this replica has slept. */
-    long engineTime(long nowNanos) {
-        return (isAsleep ? asleepSince : nowNanos) - sleptNanos;
-    }
-
-    /** Returns when the engine needs its next tick, in the time of the host. */
-    long wakeAt(long engineNanos) {
-        return isAsleep || engineNanos == Long.MAX_VALUE ? Long.MAX_VALUE : engineNanos + sleptNanos;
-    }
-
     /** Continues the clock of the engine. */
     void end(long nowNanos) {
         if (isAsleep) {
             isAsleep = false;
             idleSince = nowNanos;
             leaderHeardAt = nowNanos;
-            sleptNanos += nowNanos - asleepSince;
+            clock.start(nowNanos);
             answersUntil = Long.MAX_VALUE;
             missing.clear();
         }
@@ -101,18 +91,18 @@ final class Sleep {
         if (!members.contains(self)) {
             return Long.MAX_VALUE;
         }
-        if (nowNanos - leaderHeardAt >= SILENCE_NANOS) {
+        if (nowNanos - leaderHeardAt >= clock.stretch(SILENCE_NANOS)) {
             leaderHeardAt = nowNanos;
             members.stream()
                     .filter(peer -> !peer.equals(self))
                     .forEach(peer -> frames.send(peer, Envelope.Kind.WAKE, Frame.of()));
         }
-        return leaderHeardAt + SILENCE_NANOS;
+        return leaderHeardAt + clock.stretch(SILENCE_NANOS);
     }
 
     private void begin(long nowNanos) {
         isAsleep = true;
-        asleepSince = nowNanos;
+        clock.stop(nowNanos);
     }
 
     /** Wakes up when a connection has ended. The peer may be the leader, or this leader may have lost its majority. */
@@ -183,8 +173,8 @@ final class Sleep {
         missing.remove(self);
         LogEnd end = end(progress);
         missing.forEach(peer -> frames.send(peer, Envelope.Kind.SLEEP, Frame.of(Headers.encode(end))));
+        answersUntil = missing.isEmpty() ? Long.MAX_VALUE : nowNanos + clock.stretch(ANSWER_NANOS);
         begin(nowNanos);
-        answersUntil = missing.isEmpty() ? Long.MAX_VALUE : nowNanos + ANSWER_NANOS;
     }
 
     /** Ends an attempt. Members that were silent before it as well have probably stopped, and the others may sleep. */

@@ -284,12 +284,7 @@ public final class SurvivingReplica {
 
     private void askUntilAnswered(Set<PeerId> others, StoredState state, Answers answers) {
         Frame hello = Envelope.frame(
-                Envelope.prefix(
-                        Envelope.Kind.HELLO,
-                        state.storageId(),
-                        Envelope.ANY_STORAGE,
-                        state.version(),
-                        Envelope.Disks.UNKNOWN),
+                Envelope.prefix(Envelope.Kind.HELLO, state.storageId(), Envelope.ANY_STORAGE, state.version()),
                 Frame.of(Headers.encode(Introduction.newBuilder()
                         .setMember(true)
                         .setGroup(state.group().orElseThrow())
