@@ -198,6 +198,13 @@ final class PeerProgress {
         probeFrom(match + 1);
     }
 
+    /** Ends the probes if the peer has the whole log. No append would end them while the group is idle. */
+    void resumeIfComplete(long lastIndex) {
+        if (mode == Mode.PROBE && match() == lastIndex) {
+            mode = Mode.REPLICATE;
+        }
+    }
+
     void offered(long nowNanos) {
         mode = Mode.SNAPSHOT;
         inFlight.clear();

@@ -243,6 +243,7 @@ final class Replication {
             return;
         }
         peer.answered(round);
+        peer.resumeIfComplete(node.log().lastIndex());
         if (!peer.isStalled(node.now())) {
             return;
         }

@@ -37,6 +37,24 @@ class ReplicaTransferTest extends ReplicaTest {
     }
 
     @Test
+    void aFollowerThatRestartedWhileTheGroupWasIdleCanTakeOver() {
+        PeerId leader = start(3);
+        PeerId follower = others(leader).get(0);
+        simulation.network().disconnectHints(1);
+        propose(leader, "a");
+        run(350);
+        node(follower).kill();
+        run(100);
+        restart(follower);
+        run(1_000);
+
+        cluster.await(
+                node(leader).call(() -> cluster.replica(leader).orElseThrow().transferLeadership(follower)), SOON);
+
+        assertThat(cluster.awaitLeader(SOON)).isEqualTo(follower);
+    }
+
+    @Test
     void aLeaderThatIsClosedHandsOverFirst() {
         PeerId leader = startFarApart();
         PeerId client = others(leader).get(0);
