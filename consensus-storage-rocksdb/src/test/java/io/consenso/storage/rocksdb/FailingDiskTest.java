@@ -4,8 +4,14 @@ package io.consenso.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.spi.SnapshotStore;
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.ScriptedProcess.End;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,5 +153,34 @@ final class FailingDiskTest {
             case NOFILE -> 250;
             case MEMORY -> 100_000;
         };
+    }
+
+    @Test
+    void syncsALargeSnapshotWhileItIsWritten() throws Exception {
+        Path directory = Files.createDirectories(root.toRealPath().resolve("large"));
+        DiskFault first =
+                DiskFault.none(1).withFailing(DiskFault.Kind.FSYNC, 1, 1).withFailingOn("fetch.part");
+
+        Outcome outcome = disk.run(directory, first, LargeFetch.class, directory.toString());
+
+        assertThat(outcome.lines()).contains("failed in MiB 32");
+    }
+
+    /** Writes a part of a snapshot and reports when that fails. */
+    static final class LargeFetch {
+        public static void main(String[] args) throws IOException {
+            PeerId self = PeerId.of("a");
+            SnapshotStore.Stored expected =
+                    new SnapshotStore.Stored(new SnapshotMeta(1, 1, Membership.of(List.of(self))), 64 << 20, 0);
+            int mebibyte = 1;
+            try (RocksStorage storage = RocksStorage.open(Path.of(args[0]), self);
+                    SnapshotStore.Writing writing = storage.snapshots("large").fetch(expected)) {
+                for (; mebibyte <= 40; mebibyte++) {
+                    writing.out().write(new byte[1 << 20]);
+                }
+            } catch (IOException e) {
+                System.out.println("failed in MiB " + mebibyte);
+            }
+        }
     }
 }
