@@ -101,10 +101,12 @@ public final class LargeState implements Callable<Integer> {
                 .get();
         await(learner, () -> learner.status().snapshotIndex() > 0);
         print("transfer");
+        await(learner, () -> learner.status().appliedIndex() > 0);
+        print("restore");
         await(
                 learner,
                 () -> learner.status().appliedIndex() + 100 > leader.status().commitIndex());
-        print("restore, log");
+        print("log");
         Thread.sleep(seconds * 500L);
         print("after");
         isOver = true;

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
@@ -84,7 +85,8 @@ public final class ManyGroups implements Callable<Integer> {
         long all = writesPerSecond(leaders);
         System.out.printf("%,d groups:  %,8d writes/s, %.2f of one group%n", groups, all, (double) all / one);
 
-        int total = groups + startGroups(idle - groups).size();
+        leaders.addAll(startGroups(idle - groups));
+        int total = leaders.size();
         awaitSleep();
         double cpu = cpuShare();
         System.out.printf(
@@ -93,6 +95,17 @@ public final class ManyGroups implements Callable<Integer> {
                 100 * cpu / nodes.size(),
                 (heap() - heapBefore) / 1024.0 / total / nodes.size(),
                 ManagementFactory.getThreadMXBean().getThreadCount());
+        wake(leaders);
+    }
+
+    /** Writes once to each group, at the same time. */
+    private static void wake(List<Replica> leaders) {
+        long start = System.nanoTime();
+        List<CompletableFuture<Boolean>> failures = leaders.stream()
+                .map(leader -> leader.propose(COMMAND).handle((reply, failure) -> failure != null))
+                .toList();
+        long failed = failures.stream().filter(CompletableFuture::join).count();
+        System.out.printf("one write to each: %.1f s, %d failed%n", (System.nanoTime() - start) / 1e9, failed);
     }
 
     private static void awaitSleep() throws InterruptedException {
