@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,12 +24,19 @@ final class EngineClock {
     /** Elections are slowed down less than heartbeats, because clients wait for them. */
     private static final int ELECTION_SPEEDUP = 2;
 
+    /** A lost entry must be sent again long before the deadlines of its commands. */
+    private static final int SLOWDOWN_MAX_UNCOMMITTED = 3;
+
+    /** Frames of a failed peer may arrive shortly after the report that its connection has ended. */
+    private static final long LATE_FRAMES_NANOS = Duration.ofMillis(250).toNanos();
+
     private final AtomicInteger awakeGroups;
     private final int groupsAtFullSpeed;
 
     /** The slowdown of each connected peer that has reported one. */
     private final Map<PeerId, Integer> reported = new HashMap<>();
 
+    private long ignoresReportsUntil = Long.MIN_VALUE;
     private boolean isRunning;
     private int slowdown;
 
@@ -81,32 +89,45 @@ final class EngineClock {
         }
     }
 
-    void heard(PeerId peer, int ofPeer) {
+    void heard(PeerId peer, int ofPeer, long nowNanos) {
         if (ofPeer == 0) {
             reported.remove(peer);
-        } else {
+        } else if (nowNanos >= ignoresReportsUntil) {
             reported.put(peer, Math.min(ofPeer, SLOWDOWN_MAX));
         }
     }
 
-    void disconnected(PeerId peer) {
+    /** A leader speeds up, because the peer suspects it now, or a witness must replace the peer. */
+    void disconnected(PeerId peer, long nowNanos) {
         reported.remove(peer);
+        ignoresReportsUntil = nowNanos + LATE_FRAMES_NANOS;
+        speedUp(nowNanos);
+    }
+
+    /** Lets a leader start again at full speed. */
+    void speedUp(long nowNanos) {
+        change(0, nowNanos);
     }
 
     /** Chooses the speed after a poll, before its messages are sent. */
-    void follow(Ready<?> ready, long nowNanos) {
+    void follow(Ready<?> ready, long lastIndex, long nowNanos) {
         Progress progress = ready.progress();
-        if (progress.role() != Role.LEADER) {
+        if (progress.role() == Role.LEADER) {
+            // One step per heartbeat, so that a follower that misses a report does not start an election.
+            int next = time(nowNanos) >= dueAt ? slowdown + 1 : slowdown;
+            change(Math.min(next, leaderSlowdown(progress, lastIndex)), nowNanos);
+        } else {
             int ofLeader = progress.leader().map(reported::get).orElse(0);
             change(Math.max(ofLeader, ownSlowdown() - ELECTION_SPEEDUP), nowNanos);
-        } else if (time(nowNanos) >= dueAt) {
-            // The heartbeats of this poll report the new speed. Otherwise the followers would expect the next ones
-            // too early.
-            change(ownSlowdown(), nowNanos);
-        } else {
-            change(Math.min(slowdown, ownSlowdown()), nowNanos);
         }
         dueAt = ready.wakeAtNanos();
+    }
+
+    private int leaderSlowdown(Progress progress, long lastIndex) {
+        if (progress.successor().isPresent() || progress.membership().change().isPresent()) {
+            return 0;
+        }
+        return Math.min(ownSlowdown(), lastIndex > progress.commitIndex() ? SLOWDOWN_MAX_UNCOMMITTED : SLOWDOWN_MAX);
     }
 
     private int ownSlowdown() {

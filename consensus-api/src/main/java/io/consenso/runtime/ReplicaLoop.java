@@ -262,8 +262,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         input(() -> {
             versions.disconnected(peer);
             space.disconnected(peer);
-            clock.disconnected(peer);
-            sleep.onDisconnect(peer, progress, parts.host().nanoTime());
+            long now = parts.host().nanoTime();
+            clock.disconnected(peer, now);
+            sleep.onDisconnect(peer, progress, now);
             engine.disconnected(peer);
         });
     }
@@ -470,8 +471,11 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             formation.follow(ready.progress().membership());
         }
         log.stored().raise(apply.version());
-        clock.follow(ready, now);
         Log.Batch change = log.append(ready);
+        if (!changes.isIdle()) {
+            clock.speedUp(now);
+        }
+        clock.follow(ready, log.tail().lastIndex(), now);
         frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags(), clock.slowdown()));
         write(ready, change);
         Progress before = progress;
@@ -644,14 +648,15 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
         Bytes content = envelope.content();
-        sleep.onFrame(from, envelope.kind(), progress, parts.host().nanoTime());
+        long now = parts.host().nanoTime();
+        sleep.onFrame(from, envelope.kind(), progress, now);
         switch (envelope.kind()) {
             case ENGINE -> {
                 log.stored()
                         .counts()
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());
                 space.heard(from, envelope.disks().space());
-                clock.heard(from, envelope.slowdown());
+                clock.heard(from, envelope.slowdown(), now);
                 log.stored().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }
@@ -685,13 +690,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
             case SLEEP ->
-                sleep.onRequest(
-                        from,
-                        logEnd(content),
-                        progress,
-                        log.tail().lastIndex(),
-                        isIdle(),
-                        parts.host().nanoTime());
+                sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), isIdle(), now);
             case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
             case WAKE -> formation.tellIfRemoved(from, progress);
             case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());

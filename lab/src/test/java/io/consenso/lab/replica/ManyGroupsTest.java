@@ -11,6 +11,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.machine.JournalMachine;
+import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.io.IOException;
@@ -24,12 +25,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes on which more groups are awake than run at full speed. */
 class ManyGroupsTest extends EngineTest {
     private static final List<PeerId> PEERS = List.of(PeerId.of("n1"), PeerId.of("n2"), PeerId.of("n3"));
     private static final PeerId FIRST = PEERS.get(0);
+    private static final PeerId SECOND = PEERS.get(1);
+    private static final PeerId THIRD = PEERS.get(2);
 
     private final Simulation simulation = new Simulation(1);
     private final Map<PeerId, Node> nodes = new LinkedHashMap<>();
@@ -38,6 +42,13 @@ class ManyGroupsTest extends EngineTest {
             .groupsAtFullSpeed(2)
             .sleepAfter(Duration.ofDays(1))
             .preferredLeaders(List.of(FIRST));
+
+    private List<PeerId> witnesses = List.of();
+
+    @BeforeEach
+    void reportEveryDisconnect() {
+        simulation.network().disconnectHints(1);
+    }
 
     @AfterEach
     void closeSimulation() {
@@ -73,10 +84,8 @@ class ManyGroupsTest extends EngineTest {
         start(32, PEERS);
 
         simulation.node(FIRST).kill();
-        PeerId other = PEERS.get(1);
         List<CompletableFuture<Bytes>> replies = IntStream.range(0, groups.size())
-                .mapToObj(group ->
-                        simulation.node(other).call(() -> replica(group, other).propose(Bytes.ofUtf8("a"))))
+                .mapToObj(group -> write(group, SECOND))
                 .toList();
         simulation.run(Duration.ofSeconds(3));
 
@@ -100,6 +109,107 @@ class ManyGroupsTest extends EngineTest {
         assertThat(framesInTenSeconds()).isBetween(alone - 4, alone + 4);
     }
 
+    @Test
+    void aHandOverToAFailedSuccessorEndsSoon() {
+        Replica leader = startSlowLeader();
+
+        var unused = simulation.node(FIRST).call(() -> leader.transferLeadership(SECOND));
+        simulation.node(SECOND).kill();
+        simulation.run(Duration.ofMillis(50));
+
+        assertCompletesSoon(write(0, FIRST));
+    }
+
+    @Test
+    void aLateFrameOfAKilledLeaderDoesNotSlowTheElectionDown() {
+        startSlowLeader();
+        assertCompletesSoon(write(0, FIRST));
+
+        simulation.node(FIRST).kill();
+
+        assertCompletesSoon(write(0, SECOND));
+    }
+
+    @Test
+    void aWitnessSoonReplacesAFailedFollower() {
+        witnesses = List.of(THIRD);
+        startSlowLeader();
+
+        simulation.node(SECOND).kill();
+
+        assertCompletesSoon(write(0, FIRST));
+    }
+
+    @Test
+    void aLostEntryIsSoonSentAgain() {
+        startSlowLeader();
+
+        CompletableFuture<Bytes> reply = write(0, FIRST);
+        dropFrames(Duration.ofMillis(20));
+
+        assertCompletesSoon(reply);
+    }
+
+    @Test
+    void membersChangeAtFullSpeed() {
+        Replica leader = startSlowLeader();
+
+        assertCompletesSoon(simulation
+                .node(FIRST)
+                .call(() -> leader.changeMembership(leader.status().membership().without(FIRST))));
+    }
+
+    @Test
+    void resetConnectionsCauseNoElection() {
+        long epoch = startSlowLeader().status().epoch();
+
+        simulation.network().reset(FIRST, SECOND);
+        simulation.run(Duration.ofMillis(300));
+        simulation.network().reset(FIRST, THIRD);
+        simulation.run(Duration.ofSeconds(10));
+
+        assertThat(replica(0, SECOND).status().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aLostReportOfTheSpeedCausesNoElection() {
+        start(1, PEERS);
+        long epoch = replica(0, FIRST).status().epoch();
+
+        add(100, List.of(FIRST));
+        dropFrames(Duration.ofMillis(100));
+        simulation.run(Duration.ofSeconds(10));
+
+        assertThat(replica(0, SECOND).status().epoch()).isEqualTo(epoch);
+    }
+
+    /** Starts one group of all peers, whose leader has the lowest speed. */
+    private Replica startSlowLeader() {
+        start(1, PEERS);
+        assertCompletesSoon(write(0, FIRST));
+        start(100, List.of(FIRST));
+        long sent = simulation.network().sent();
+        // The next heartbeat is as far away as possible.
+        simulation.runUntil(() -> simulation.network().sent() > sent, Duration.ofSeconds(10));
+        simulation.run(Duration.ofMillis(10));
+        return replica(0, FIRST);
+    }
+
+    private void dropFrames(Duration duration) {
+        simulation.network().filter((from, to, group, frame) -> FrameFilter.Verdict.DROP);
+        simulation.run(duration);
+        simulation.network().unfilter();
+    }
+
+    private CompletableFuture<Bytes> write(int group, PeerId peer) {
+        return simulation.node(peer).call(() -> replica(group, peer).propose(Bytes.ofUtf8("a")));
+    }
+
+    private void assertCompletesSoon(CompletableFuture<?> future) {
+        simulation.runUntil(future::isDone, Duration.ofSeconds(3));
+        assertThat(future).isCompleted();
+    }
+
     private long framesInTenSeconds() {
         long before = simulation.network().sent();
         simulation.run(Duration.ofSeconds(10));
@@ -111,15 +221,19 @@ class ManyGroupsTest extends EngineTest {
     }
 
     private void start(int count, List<PeerId> voters) {
-        for (int i = 0; i < count; i++) {
-            Map<PeerId, Replica> group = new LinkedHashMap<>();
-            voters.forEach(peer -> simulation.node(peer).run(() -> group.put(peer, start(peer, voters))));
-            groups.add(group);
-        }
+        add(count, voters);
         simulation.run(Duration.ofSeconds(30));
     }
 
-    private Replica start(PeerId peer, List<PeerId> voters) {
+    private void add(int count, List<PeerId> voters) {
+        for (int i = 0; i < count; i++) {
+            Map<PeerId, Replica> group = new LinkedHashMap<>();
+            voters.forEach(peer -> simulation.node(peer).run(() -> group.put(peer, newReplica(peer, voters))));
+            groups.add(group);
+        }
+    }
+
+    private Replica newReplica(PeerId peer, List<PeerId> voters) {
         SimulatedNode process = simulation.node(peer);
         try {
             if (!nodes.containsKey(peer)) {
@@ -128,6 +242,7 @@ class ManyGroupsTest extends EngineTest {
             return nodes.get(peer)
                     .replica("g" + groups.size())
                     .voters(voters)
+                    .witnesses(voters.size() > 1 ? witnesses : List.of())
                     .engine(engine())
                     .stateMachine(new JournalMachine())
                     .options(options.build())
