@@ -436,7 +436,10 @@ final class Leading extends Phase {
      * messages are sent again only when that timer ends.
      */
     private void heartbeat() {
-        long round = reads.heartbeat();
+        if (lease.isEnabled()) {
+            lease.sent(reads.next());
+        }
+        long round = reads.newest();
         for (PeerId peer : node().others()) {
             long watermark = watermarkFor(peer);
             node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
@@ -535,8 +538,10 @@ final class Leading extends Phase {
 
     private void confirmReads() {
         checkReadQuorums();
-        reads.confirm(node().quorums()
-                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peer(peer).round));
+        long round = node().quorums()
+                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peer(peer).round);
+        lease.confirmed(round);
+        reads.confirm(round);
     }
 
     /** Sends the answer to a read to this replica or to the peer that asked. */

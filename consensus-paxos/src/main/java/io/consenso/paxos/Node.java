@@ -8,7 +8,6 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.MembershipCodec;
-import io.consenso.engine.parts.LeaseGrant;
 import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;

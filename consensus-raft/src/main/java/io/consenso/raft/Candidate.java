@@ -27,6 +27,7 @@ final class Candidate extends RaftRole {
     private final Set<PeerId> granted = new HashSet<>();
     private long deadline;
     private boolean isRefused;
+    private boolean isSuccessor;
 
     private Candidate(Node node, boolean isPreVote, int electionsLost, long timeoutNanos) {
         super(node);
@@ -67,7 +68,9 @@ final class Candidate extends RaftRole {
 
     /** Starts an election without a pre-vote, because the leader hands over to this replica (3.10). */
     static Candidate afterTransfer(Node node) {
-        return election(node, 0, Message.RequestTransferVote::new);
+        Candidate candidate = election(node, 0, Message.RequestTransferVote::new);
+        candidate.isSuccessor = true;
+        return candidate;
     }
 
     private static Candidate election(
@@ -82,6 +85,11 @@ final class Candidate extends RaftRole {
 
     boolean isPreVote() {
         return isPreVote;
+    }
+
+    /** Returns whether the leader of the previous term has asked for this election. */
+    boolean isSuccessor() {
+        return isSuccessor;
     }
 
     boolean hasMajority() {

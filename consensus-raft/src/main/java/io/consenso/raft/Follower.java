@@ -60,15 +60,10 @@ final class Follower extends RaftRole {
         return isLeaderHeard && node().now() - heardAt < node().electionTimeoutNanos();
     }
 
-    /**
-     * Returns the end of the election timeout, or of the leader's lease if that is later. A replica that may not start
-     * an election needs no tick.
-     */
+    /** Returns the end of the election timeout. A replica that may not start an election needs no tick. */
     @Override
     long wakeAtNanos() {
-        return node().memberships().mayCampaign()
-                ? Math.max(deadline, node().leaseGrant().endsAtNanos())
-                : Long.MAX_VALUE;
+        return node().memberships().mayCampaign() ? deadline : Long.MAX_VALUE;
     }
 
     /** Records a message from the leader of this term and restarts the election timer. */
@@ -145,7 +140,6 @@ final class Follower extends RaftRole {
 
     void onHeartbeat(PeerId from, Message.Heartbeat heartbeat) {
         node().commitTo(heartbeat.commit());
-        node().leaseGrant().extend(from, node().now());
         node().send(from, new Message.HeartbeatReply(node().term(), heartbeat.round()));
     }
 

@@ -28,6 +28,7 @@ final class Leader extends RaftRole {
     private final Replication replication;
     private final Reconfiguration reconfiguration;
     private final ReadLease lease;
+    private final LeaseGuard guard;
     private final ReadRounds reads;
     private final Window uncommitted = new Window();
     private final long noopIndex;
@@ -40,11 +41,12 @@ final class Leader extends RaftRole {
     /**
      * Starts the term with a no-op entry, because a leader may only count copies of entries of its own term (3.6.2).
      */
-    Leader(Node node) {
+    Leader(Node node, boolean isSuccessor) {
         super(node);
         replication = new Replication(node);
         reconfiguration = new Reconfiguration(node, replication);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
+        guard = new LeaseGuard(node, lease, isSuccessor);
         reads = new ReadRounds(node::commitIndex, new ReadAnswers(node), lease);
         noopIndex = node.log().lastIndex() + 1;
         node.append(new Entry(noopIndex, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
@@ -73,7 +75,7 @@ final class Leader extends RaftRole {
 
     @Override
     long wakeAtNanos() {
-        return replication.peers().isEmpty() ? Long.MAX_VALUE : heartbeatAt;
+        return Math.min(guard.wakeAtNanos(), replication.peers().isEmpty() ? Long.MAX_VALUE : heartbeatAt);
     }
 
     /** Returns whether this leader must step down: it has lost its majority, or it was removed and had time to leave. */
@@ -95,6 +97,9 @@ final class Leader extends RaftRole {
     }
 
     void tick() {
+        if (guard.endsWaiting()) {
+            commit();
+        }
         if (node().now() >= transferEndsAt) {
             successor = null;
         }
@@ -152,7 +157,7 @@ final class Leader extends RaftRole {
     }
 
     private void heartbeat() {
-        replication.heartbeat(reads.heartbeat());
+        replication.heartbeat(reads.newest());
         heartbeatAt = node().now() + node().options().heartbeatInterval().toNanos();
         // The request to the successor may be lost.
         isSuccessorTold = false;
@@ -209,6 +214,7 @@ final class Leader extends RaftRole {
 
     void readByLease(long readId) {
         reads.addByLease(readId);
+        guard.used();
     }
 
     @Override
@@ -218,16 +224,13 @@ final class Leader extends RaftRole {
 
     @Override
     void beforePoll() {
-        if (lease.isEnabled()) {
-            // The voters may have changed since the last reply.
-            confirmReads();
-        }
         // A leader knows the commit index only after it has committed an entry of its own term (6.4, step 1).
         if (node().commitIndex() >= noopIndex && reads.open()) {
             heartbeat();
             confirmReads();
         }
         advanceMembership();
+        guard.extend(successor == null);
         replication.replicate();
         tellSuccessor();
     }
@@ -288,11 +291,15 @@ final class Leader extends RaftRole {
      * entries before it. Entries of earlier terms are never committed by counting copies (3.6.2, figure 3.7).
      */
     private void commit() {
+        if (!guard.mayCommit()) {
+            return;
+        }
         long reached =
                 replication.majorityReached(PeerProgress::match, node().log().durableIndex());
         if (reached > node().commitIndex() && node().log().termAt(reached) == node().term()) {
             node().commitTo(reached);
             uncommitted.releaseTo(reached);
+            lease.confirmed(reached);
         }
     }
 }

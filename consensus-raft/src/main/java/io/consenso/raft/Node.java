@@ -7,7 +7,6 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.engine.parts.LeaseGrant;
 import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -26,7 +25,6 @@ final class Node {
     private final RaftLog log;
     private final Outbox<Message> outbox = new Outbox<>();
     private final long electionTimeoutNanos;
-    private final LeaseGrant leaseGrant;
 
     private final Memberships memberships;
     private Optional<SnapshotMeta> snapshot;
@@ -37,6 +35,7 @@ final class Node {
     private long durableBatch;
     private long commitIndex;
     private long nowNanos;
+    private long extendedAt;
 
     Node(
             PeerId self,
@@ -58,7 +57,7 @@ final class Node {
         this.nowNanos = nowNanos;
         commitIndex = snapshot.map(SnapshotMeta::index).orElse(0L);
         electionTimeoutNanos = options.electionTimeout().toNanos();
-        leaseGrant = new LeaseGrant(options.leaseTerms(), nowNanos);
+        extendedAt = nowNanos;
     }
 
     PeerId self() {
@@ -77,9 +76,14 @@ final class Node {
         return outbox;
     }
 
-    /** Returns what this replica has promised to the leader, if the group uses leases. */
-    LeaseGrant leaseGrant() {
-        return leaseGrant;
+    /** Returns a time at which all entries of the log and of the snapshot had been created. */
+    long extendedAt() {
+        return extendedAt;
+    }
+
+    /** Records that entries have arrived, in the log or in a snapshot. */
+    void extended() {
+        extendedAt = nowNanos;
     }
 
     Memberships memberships() {
@@ -113,6 +117,7 @@ final class Node {
     void append(Entry entry) {
         log.append(entry);
         memberships.appended(entry);
+        extended();
     }
 
     /** Removes the entry at {@code index} and all entries after it. This also undoes their changes of the members. */

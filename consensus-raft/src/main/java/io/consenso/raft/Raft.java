@@ -41,7 +41,7 @@ public final class Raft {
 
         @Override
         public String settings(Membership membership) {
-            return name() + options.leaseTerms().settings();
+            return name() + options.leaseTerms().settings() + (mayPause() ? "" : ", kept in the log");
         }
 
         @Override

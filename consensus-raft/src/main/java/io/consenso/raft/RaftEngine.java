@@ -82,9 +82,7 @@ final class RaftEngine implements Engine<Message> {
         }
         boolean isUnwanted =
                 message instanceof Message.ElectionRequest && !(message instanceof Message.RequestTransferVote);
-        if (isUnwanted && node.leaseGrant().excludes(from, node.now())) {
-            return;
-        }
+
         if (message.term() > node.term()) {
             if (isUnwanted && role.hasLiveLeader()) {
                 return;
@@ -183,7 +181,7 @@ final class RaftEngine implements Engine<Message> {
         if (role instanceof Candidate candidate && candidate.isPreVote() && candidate.hasMajority()) {
             become(candidate.election());
         } else if (role instanceof Candidate candidate && candidate.hasMajority()) {
-            become(new Leader(node));
+            become(new Leader(node, candidate.isSuccessor()));
         }
     }
 
@@ -272,6 +270,7 @@ final class RaftEngine implements Engine<Message> {
     @Override
     public void snapshotInstalled(SnapshotMeta meta) {
         snapshots.installed(meta, role.leader());
+        node.extended();
         if (role instanceof Candidate && !node.memberships().mayCampaign()) {
             become(new Follower(node));
         }

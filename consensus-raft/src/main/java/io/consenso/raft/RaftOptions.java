@@ -120,11 +120,11 @@ public final class RaftOptions {
         }
 
         /**
-         * Lets the leader answer {@code ReadMode.LEASE} without messages while it has a lease (6.4.1). The lease
-         * lasts for one election timeout, less the drift. Then reads are only correct if the monotonic clocks of any two
-         * members differ in speed by at most {@code clockDriftMax}, for example 0.01 for 1 %, and if no clock stops while
-         * its machine is suspended. After a crash of the leader, the next one is elected an election timeout later at the
-         * earliest. All members must have the same value and the same election timeout. Default: no leases.
+         * Lets the leader answer {@code ReadMode.LEASE} without messages while it has a lease. Each committed entry is
+         * a lease for one election timeout, less the drift. Then reads are only correct if the monotonic clocks of any
+         * two members differ in speed by at most {@code clockDriftMax}, for example 0.01 for 1 %, and if no clock stops
+         * while its machine is suspended. After a crash of the leader, the next one commits nothing until the lease has
+         * ended. All members must have the same value and the same election timeout. Default: no leases.
          */
         public Builder leaseReads(double clockDriftMax) {
             leaseReads = OptionalDouble.of(clockDriftMax);

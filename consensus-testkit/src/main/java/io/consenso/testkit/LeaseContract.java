@@ -62,7 +62,7 @@ public abstract class LeaseContract<M> {
         assertThat(leader.granted()).hasSize(1);
     }
 
-    /** Without leases, the followers would elect a new leader within a fraction of the election timeout. */
+    /** Without leases, a new leader would commit entries within a fraction of the election timeout. */
     @Test
     void aClosedConnectionDoesNotShortenTheLease() {
         cluster.isolate(leader);
@@ -70,7 +70,7 @@ public abstract class LeaseContract<M> {
         cluster.n(3).input(engine -> engine.disconnected(leader.id()));
         cluster.run(timeoutNanos / 2);
         assertThat(mayRead()).isTrue();
-        assertThat(cluster.leaders()).containsExactly(leader);
+        assertNobodyElseHasCommitted();
         cluster.run(2 * timeoutNanos);
         assertThat(cluster.leaders()).hasSize(1).doesNotContain(leader);
     }
@@ -81,6 +81,8 @@ public abstract class LeaseContract<M> {
         cluster.cut(leader, cluster.n(3));
         cluster.cut(cluster.n(3), leader);
         cluster.run(3 * timeoutNanos);
+        leader.propose("a");
+        cluster.settle();
         cluster.isolate(leader);
         cluster.n(2).crash(0);
         cluster.n(2).start();
@@ -89,7 +91,7 @@ public abstract class LeaseContract<M> {
             cluster.n(3).tick();
             cluster.settle();
         }
-        assertThat(cluster.n(3).isLeader()).isFalse();
+        assertNobodyElseHasCommitted();
         assertThat(mayRead()).isTrue();
         cluster.run(2 * timeoutNanos);
         assertThat(cluster.leaders()).hasSize(1).doesNotContain(leader);
@@ -113,6 +115,7 @@ public abstract class LeaseContract<M> {
         for (int i = 0; i < 40; i++) {
             cluster.advance(timeoutNanos / 20);
             cluster.tickDue();
+            leader.read();
             cluster.drop(envelope -> handOver().isInstance(envelope.message()));
             cluster.settle();
         }
@@ -120,6 +123,14 @@ public abstract class LeaseContract<M> {
         cluster.deliverCopy(late);
         electSecondWithoutTheLeader();
         assertThat(mayRead()).isFalse();
+    }
+
+    private void assertNobodyElseHasCommitted() {
+        cluster.leaders().stream().filter(other -> other != leader).forEach(other -> other.propose("new"));
+        cluster.settle();
+        assertThat(cluster.leaders())
+                .allMatch(
+                        any -> any.progress().commitIndex() <= leader.progress().commitIndex());
     }
 
     private void electSecondWithoutTheLeader() {

@@ -20,12 +20,12 @@ public record LeaseTerms(OptionalDouble clockDriftMax, Duration electionTimeout)
         }
     }
 
-    /** Returns how long a voter supports no other leader after it has answered a heartbeat; 0 without leases. */
-    long grantNanos() {
+    /** Returns how long other replicas respect a lease after they have learned of it; 0 without leases. */
+    public long grantNanos() {
         return clockDriftMax.isPresent() ? electionTimeout.toNanos() : 0;
     }
 
-    /** Returns how long the leader's lease lasts, so that it ends before the grants of the voters. */
+    /** Returns how long the leader's lease lasts, so that it ends while the others still respect it. */
     long leaseNanos() {
         return (long) (grantNanos() * (1 - clockDriftMax.orElse(0)));
     }

@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /**
- * The lease of a leader (Raft dissertation, section 6.4.1). While it is valid, no other replica can become leader, so
- * the leader answers reads without messages. Each heartbeat round that a quorum answers extends the lease. It lasts from
- * the time when that round was sent, because the voters answered later. See {@link LeaseGrant} for their part.
+ * The lease of a leader. While it is valid, no other replica commits entries, so the leader answers reads without
+ * messages. Each numbered round that a quorum answers extends the lease: a heartbeat in Multi-Paxos, a log entry in
+ * Raft. The lease lasts from the time when that round was sent, because the voters answered later.
  */
 public final class ReadLease {
     private final long durationNanos;
@@ -39,18 +39,18 @@ public final class ReadLease {
     }
 
     /** Records that a new round is sent now. */
-    void sent(long round) {
+    public void sent(long round) {
         removeExpired();
         rounds.add(new Sent(round, clock.getAsLong()));
     }
 
     /** Sets the newest round that a quorum has answered. It can be lower than before if the voters have changed. */
-    void confirmed(long round) {
+    public void confirmed(long round) {
         confirmed = round;
     }
 
     /** Returns whether the lease is valid at the time of the last tick. */
-    boolean isValid() {
+    public boolean isValid() {
         removeExpired();
         return !rounds.isEmpty() && rounds.element().round() <= confirmed;
     }

@@ -64,16 +64,9 @@ public final class ReadRounds {
         return newest;
     }
 
-    /**
-     * Returns the number of the newest round, which the heartbeats that are sent now must contain. With a lease, this is
-     * a new round, so that the answers extend the lease.
-     */
-    public long heartbeat() {
-        if (lease.isEnabled()) {
-            newest++;
-            lease.sent(newest);
-        }
-        return newest;
+    /** Starts a round without reads. Returns its number. */
+    public long next() {
+        return ++newest;
     }
 
     /** Adds a read on this replica to the next round. */
@@ -116,7 +109,7 @@ public final class ReadRounds {
 
     /** Grants the reads of this round and of all earlier ones. Called when a majority has answered the round. */
     public void confirm(long round) {
-        lease.confirmed(round);
+
         while (!open.isEmpty() && open.element().number() <= round) {
             Round confirmed = open.remove();
             confirmed.readers().forEach(reader -> answers.grant(reader, confirmed.readIndex()));

@@ -4,12 +4,12 @@ package io.consenso.lab.mutation;
 
 import java.util.List;
 
-/** Bugs that break the rules of leases, which all engines share. */
+/** Bugs that break the rules of leases. */
 final class LeaseMutants {
     private LeaseMutants() {}
 
     /**
-     * Returns the bugs for one engine.
+     * Returns the bugs that both engines can have.
      *
      * @param handOver the engine's source file that ends the lease, such as {@code raft/Leader}
      * @param durationTest the engine's test of how long a lease lasts
@@ -18,18 +18,11 @@ final class LeaseMutants {
         return List.of(
                 mutant(
                         "lease-measured-from-the-reply",
-                        "A lease lasts from the time when the heartbeat was sent, not from the reply.",
+                        "A lease lasts from the time when its message was sent, not from the reply.",
                         "engine/parts/ReadLease",
                         "confirmed = round;",
                         "if (round > confirmed) { rounds.clear(); sent(round); } confirmed = round;",
                         durationTest),
-                mutant(
-                        "restarted-voter-forgets-the-lease",
-                        "A replica that has just started helps no candidate for the duration of a lease.",
-                        "engine/parts/LeaseGrant",
-                        "durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;",
-                        "Long.MIN_VALUE;",
-                        "aRestartedVoterWaitsForTheEndOfTheLease"),
                 mutant(
                         "lease-kept-during-a-hand-over",
                         "A leader ends its lease before it asks its successor to take over.",
@@ -37,6 +30,41 @@ final class LeaseMutants {
                         "lease.end();",
                         "",
                         "aLeaderThatHandsOverEndsItsLeaseFirst"));
+    }
+
+    static List<Mutant> ofRaft() {
+        return List.of(
+                mutant(
+                        "commit-during-an-earlier-lease",
+                        "A new leader commits nothing while the last entry of its predecessor is recent.",
+                        "raft/Leader",
+                        "if (!guard.mayCommit()) {",
+                        "if (false) {",
+                        "aNewLeaderCommitsWhenTheLastEntryOfItsPredecessorIsOld"),
+                mutant(
+                        "restart-makes-entries-old",
+                        "After a restart, the age of entries is unknown.",
+                        "raft/Node",
+                        "electionTimeout().toNanos(); extendedAt = nowNanos;",
+                        "electionTimeout().toNanos();",
+                        "afterARestartAllEntriesCountAsNew"),
+                mutant(
+                        "fetched-entries-are-old",
+                        "A fetched snapshot may contain recent entries.",
+                        "raft/RaftEngine",
+                        "node.extended();",
+                        "",
+                        "theEntriesOfAFetchedSnapshotCountAsNew"));
+    }
+
+    static List<Mutant> ofPaxos() {
+        return List.of(mutant(
+                "restarted-voter-forgets-the-lease",
+                "A replica that has just started helps no candidate for the duration of a lease.",
+                "paxos/LeaseGrant",
+                "durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;",
+                "Long.MIN_VALUE;",
+                "aRestartedVoterWaitsForTheEndOfTheLease"));
     }
 
     private static Mutant mutant(

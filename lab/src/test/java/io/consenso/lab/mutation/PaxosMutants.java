@@ -24,6 +24,7 @@ final class PaxosMutants {
                         progress(),
                         transfers(),
                         MembershipMutants.paxos(),
+                        LeaseMutants.ofPaxos(),
                         LeaseMutants.of("paxos/HandOver", "p19_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent"))
                 .flatMap(List::stream)
                 .toList();
@@ -549,10 +550,7 @@ final class PaxosMutants {
                         "read-without-a-round",
                         "A leader answers a read after a quorum has confirmed that it still leads.",
                         "Leading",
-                        """
-                        reads.confirm(node().quorums()
-                                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peer(peer).round));
-                        """,
+                        "reads.confirm(round);",
                         "reads.confirm(reads.newest());"),
                 mutant(
                         "read-confirmed-by-too-few",

@@ -20,7 +20,8 @@ final class RaftMutants {
                         snapshots(),
                         transfers(),
                         MembershipMutants.raft(),
-                        LeaseMutants.of("raft/Leader", "r35_s46_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent"))
+                        LeaseMutants.ofRaft(),
+                        LeaseMutants.of("raft/Leader", "r35_s46_aLeaseLastsFromTheTimeWhenTheEntryWasSent"))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -1,8 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.engine.parts;
+package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.engine.parts.LeaseTerms;
+import io.consenso.engine.parts.ReadLease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A replica that has just started does not know what it had granted before. It therefore waits as well, and so does a
  * replica with a new storage.
  */
-public final class LeaseGrant {
+final class LeaseGrant {
     private final long durationNanos;
     private @Nullable PeerId holder;
     private long endsAtNanos;
 
     /** Creates the state of a replica that starts now. */
-    public LeaseGrant(LeaseTerms terms, long nowNanos) {
+    LeaseGrant(LeaseTerms terms, long nowNanos) {
         durationNanos = terms.grantNanos();
         endsAtNanos = durationNanos == 0 ? Long.MIN_VALUE : nowNanos + durationNanos;
     }
 
     /** Extends the lease of the leader whose heartbeat this replica answers now. */
-    public void extend(PeerId leader, long nowNanos) {
+    void extend(PeerId leader, long nowNanos) {
         if (durationNanos > 0) {
             holder = leader;
             endsAtNanos = nowNanos + durationNanos;
@@ -32,12 +34,12 @@ public final class LeaseGrant {
     }
 
     /** Returns whether this replica must not help the candidate now, because another replica may have a valid lease. */
-    public boolean excludes(PeerId candidate, long nowNanos) {
+    boolean excludes(PeerId candidate, long nowNanos) {
         return nowNanos < endsAtNanos && !candidate.equals(holder);
     }
 
     /** Returns when this replica may try to become leader itself. */
-    public long endsAtNanos() {
+    long endsAtNanos() {
         return endsAtNanos;
     }
 }
