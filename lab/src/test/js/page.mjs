@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Run this with lab/page.
 import assert from 'node:assert/strict';
-import {spawn} from 'node:child_process';
+import {execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {rmSync} from 'node:fs';
+import {readFileSync, rmSync} from 'node:fs';
 import {createServer} from 'node:net';
+import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {chromium} from 'playwright-core';
@@ -80,6 +81,39 @@ async function usePage(page, ready) {
   await page.screenshot({path: 'five-nodes.png'});
 }
 
+const root = join(kv, '../..');
+
+/** Returns the words of each command in a guide, with the ports of this test. */
+function commandsOf(guide) {
+  return readFileSync(join(root, 'docs', guide), 'utf8')
+    .replace(/:(6379|7001|8379)/g, (_, shown) => `:${port + {6379: 0, 7001: 10000, 8379: 2000}[shown]}`)
+    .match(/^(curl |examples\/|cli\/).*/gm)
+    .map(line => line.split(' '));
+}
+
+async function followMonitoringGuide() {
+  for (const [, address] of commandsOf('monitoring.md')) {
+    assert.equal((await fetch(`http://${address}`)).status, 200, address);
+  }
+}
+
+async function followTlsGuide() {
+  const run = ([program, ...words]) => execFileSync(join(root, program), words, {env, encoding: 'utf8'});
+  const [certificates, [program, ...words], members] = commandsOf('tls.md');
+  run(certificates);
+  const node = spawn(join(root, program), words.filter(word => word !== '&'), {env, stdio: 'ignore'});
+  const stopped = once(node, 'exit');
+  try {
+    // The client connects again until the node has started.
+    const redis = createClient({socket: {host: '127.0.0.1', port, reconnectStrategy: tries => tries < 600 && 100}});
+    (await redis.on('error', () => {}).connect()).destroy();
+    assert.match(run(members), /a +voter/);
+  } finally {
+    node.kill();
+    await stopped;
+  }
+}
+
 const port = await freePort();
 rmSync('data', {recursive: true, force: true});
 const env = {...process.env, JAVA_OPTS: '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'};
@@ -90,6 +124,7 @@ try {
   const url = await pageUrl(up);
   const monitoring = (id, path) => fetch(`http://127.0.0.1:${port + 2000 + 'abc'.indexOf(id)}/${path}`);
   await withRedis(port, useStore);
+  await followMonitoringGuide();
   assert.match(await (await monitoring('a', 'metrics')).text(), /consenso_voters\{group="kv",node="a"\} 3/);
   const foreign = await fetch(`${url}/action`, {method: 'POST', body: 'KILLED a', headers: {Origin: 'http://other'}});
   assert.equal(foreign.status, 403);
@@ -109,3 +144,5 @@ try {
   await ended;
 }
 rmSync('data', {recursive: true});
+await followTlsGuide();
+console.log('PASS the guide to TLS');

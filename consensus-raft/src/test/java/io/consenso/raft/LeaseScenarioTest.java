@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
-import java.util.List;
-import io.consenso.SnapshotMeta;
 import static io.consenso.raft.EngineHarness.N2;
 import static io.consenso.raft.EngineHarness.N3;
 import static io.consenso.raft.EngineHarness.T;
@@ -12,10 +10,12 @@ import static io.consenso.raft.EngineHarness.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Role;
+import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.engine.Ready;
 import io.consenso.testkit.LeaseContract;
 import io.consenso.testkit.engine.EngineCluster;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests reads with a lease. */
