@@ -62,6 +62,10 @@ final class DiskSpace {
         flags.remove(peer);
     }
 
+    boolean isEnoughEverywhere() {
+        return !isReported && !disk.isLow();
+    }
+
     boolean isLow(PeerId peer) {
         return peer.equals(self) ? disk.isLow() : has(peer, LOW);
     }
@@ -89,7 +93,7 @@ final class DiskSpace {
 
     /** Decides whether commands are refused, and hands over if that helps. */
     void update(Engine<?> engine, Progress progress, long nowNanos) {
-        if (!isReported && !disk.isLow() && refusal.isEmpty()) {
+        if (isEnoughEverywhere() && refusal.isEmpty()) {
             return;
         }
         isReported = flags.values().stream().anyMatch(reported -> reported != 0);

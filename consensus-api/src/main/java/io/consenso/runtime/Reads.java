@@ -175,8 +175,12 @@ final class Reads {
         arrived.clear();
     }
 
-    /** Requests a read index from the engine if queries are waiting for one. */
-    void ask(Engine<?> engine, long nowNanos) {
+    /**
+     * Requests a read index from the engine if queries are waiting for one.
+     *
+     * @param hasSpace whether the engine may write to the log to renew its lease
+     */
+    void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
         if (nowNanos < pausedUntilNanos || !isDue(nowNanos - askedAtNanos)) {
             return;
         }
@@ -187,7 +191,7 @@ final class Reads {
         isRefused = false;
         askedAtNanos = nowNanos;
         // The grant also covers the earlier requests.
-        if (asked.stream().allMatch(Batch::trustsLease)) {
+        if (hasSpace && asked.stream().allMatch(Batch::trustsLease)) {
             engine.readByLease(nextId++);
         } else {
             engine.read(nextId++);

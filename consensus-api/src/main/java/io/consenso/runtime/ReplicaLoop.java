@@ -406,7 +406,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
             space.update(engine, progress, now);
             transfer.start(engine, progress, now);
-            requests.reads().ask(engine, now);
+            requests.reads().ask(engine, space.isEnoughEverywhere(), now);
             process(engine.poll(), now);
         } catch (Throwable t) {
             halt(t);

@@ -90,7 +90,9 @@ final class Follower extends RaftRole {
     void disconnected(PeerId peer) {
         if (peer.equals(leader) && isLeaderHeard) {
             isLeaderHeard = false;
-            deadline = Math.min(deadline, node().now() + node().randomHintDelayNanos());
+            // A new leader could not commit before the end of the lease, and the old one may return until then.
+            long usefulAt = node().extendedAt() + node().options().leaseTerms().grantNanos() * 3 / 4;
+            deadline = Math.min(deadline, Math.max(node().now(), usefulAt) + node().randomHintDelayNanos());
         }
     }
 

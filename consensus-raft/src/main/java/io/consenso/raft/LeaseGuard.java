@@ -7,9 +7,9 @@ import io.consenso.engine.parts.ReadLease;
 import io.consenso.spi.Entry;
 
 /**
- * Uses the log as the lease of a leader (Davis et al., "LeaseGuard", arXiv 2512.15659). The leader has a lease while one of
- * its committed entries is recent. Every later leader has this entry, and commits nothing until it is old. Elections need
- * no further rules.
+ * Uses the log as the lease of a leader (LeaseGuard, arXiv 2512.15659). The leader has a lease while one of its
+ * committed entries is recent. Every later leader has this entry, and commits nothing until it is old. Votes need no
+ * further rules.
  */
 final class LeaseGuard {
     private final Node node;
@@ -58,15 +58,13 @@ final class LeaseGuard {
         isUsed = true;
     }
 
-    /**
-     * Extends the lease by new entries, before they are sent. If reads need the lease and nobody writes, appends a no-op.
-     */
+    /** Extends the lease by new entries, before they are sent. Appends a no-op if clients only read. */
     void extend(boolean mayAppend) {
         if (!lease.isEnabled()) {
             return;
         }
         long last = node.log().lastIndex();
-        if (isUsed && mayAppend && last == node.commitIndex() && node.now() - node.extendedAt() >= durationNanos / 3) {
+        if (isUsed && mayAppend && isRenewalDue()) {
             node.append(new Entry(++last, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
         }
         isUsed = false;
@@ -74,5 +72,12 @@ final class LeaseGuard {
             lastSent = last;
             lease.sent(last);
         }
+    }
+
+    /** With a witness, a no-op that a voter misses would keep this voter from leading, although it has all commands. */
+    private boolean isRenewalDue() {
+        return node.log().lastIndex() == node.commitIndex()
+                && node.now() - node.extendedAt() >= durationNanos / 3
+                && node.membership().witnesses().isEmpty();
     }
 }

@@ -199,8 +199,10 @@ final class PeerProgress {
     }
 
     /** Ends the probes if the peer has the whole log. No append would end them while the group is idle. */
-    void resumeIfComplete(long lastIndex) {
-        if (mode == Mode.PROBE && match() == lastIndex) {
+    void resumeIfComplete(long lastIndex, long nowNanos) {
+        // An earlier answer may have been sent before the connection ended.
+        boolean isNew = nowNanos - lastProgressAt >= options.heartbeatInterval().toNanos();
+        if (mode == Mode.PROBE && match() == lastIndex && isNew) {
             mode = Mode.REPLICATE;
         }
     }

@@ -243,7 +243,7 @@ final class Replication {
             return;
         }
         peer.answered(round);
-        peer.resumeIfComplete(node.log().lastIndex());
+        peer.resumeIfComplete(node.log().lastIndex(), node.now());
         if (!peer.isStalled(node.now())) {
             return;
         }
@@ -275,6 +275,7 @@ final class Replication {
         PeerProgress peer = peers.get(id);
         if (peer != null && peer.mode() == PeerProgress.Mode.REPLICATE) {
             peer.probe();
+            peer.retry(node.now());
         }
     }
 }

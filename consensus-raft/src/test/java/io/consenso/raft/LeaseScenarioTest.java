@@ -96,7 +96,9 @@ class LeaseScenarioTest extends LeaseContract<Message> {
         long endsAt = harness.now + T;
         harness.receive(N3, new Message.Heartbeat(1, 1, 0)).pollAndPersist();
         harness.engine().disconnected(N3);
-        harness.passTime(T / 4).receive(N2, new Message.PreVoteReply(1, true)).pollAndPersist();
+        harness.passTime(T * 9 / 10)
+                .receive(N2, new Message.PreVoteReply(1, true))
+                .pollAndPersist();
         harness.receive(N2, new Message.VoteReply(2, true)).pollAndPersist();
         harness.receive(N2, new Message.AppendAccepted(2, 2));
 

@@ -177,6 +177,14 @@ class ReplicationTest {
     }
 
     @Test
+    void aLateReplyDoesNotMakeAFailedPeerTheSuccessor() {
+        EngineHarness harness = new EngineHarness().leadCommitted();
+        harness.passTime(T / 5).engine().disconnected(N2);
+        harness.receive(N2, new Message.HeartbeatReply(1, 0)).engine().transferLeadership(N2);
+        assertThat(harness.poll().progress().successor()).isEmpty();
+    }
+
+    @Test
     void theWindowCountsBytesToo() {
         EngineHarness harness = new EngineHarness();
         harness.options = harness.options.toBuilder()

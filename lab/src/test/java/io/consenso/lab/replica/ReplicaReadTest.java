@@ -414,12 +414,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     @Test
     void onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum() {
-        prepare(
-                3,
-                1,
-                protocol == Protocol.RAFT
-                        ? Raft.engine(RaftOptions.builder().leaseReads(0.01).build())
-                        : Paxos.engine(PaxosOptions.builder().leaseReads(0.01).build()));
+        prepareWithLeases();
         PeerId leader = cluster.start().awaitLeader(SOON);
         run(500);
         deafen(leader);
@@ -433,5 +428,69 @@ class ReplicaReadTest extends ReplicaTest {
 
         assertThat(leased).isCompleted();
         assertThat(strict).isNotDone();
+    }
+
+    @Test
+    void leaseReadsWriteNothingToFullDisks() {
+        prepareWithLeases();
+        PeerId first = cluster.start().awaitLeader(SOON);
+        propose(first, "a");
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(true));
+        propose(first, "in the reserve");
+        run(5_000);
+        cluster.peers().forEach(peer -> node(peer).disk().full(true));
+
+        readByLeaseForAWhile(cluster.awaitLeader(SOON));
+
+        assertThat(cluster.halted()).isEmpty();
+    }
+
+    @Test
+    void aVoterThatHasMissedOnlyLeaseReadsCanLeadWithAWitness() {
+        prepareWithLeases();
+        cluster.witnesses(cluster.peer(3));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        PeerId other = others(leader, cluster.peer(3)).get(0);
+        propose(leader, "a");
+        run(1_000);
+        cluster.crash(other);
+
+        readByLeaseForAWhile(leader);
+        cluster.crash(leader);
+        restart(other);
+
+        assertThat(cluster.awaitLeader(SOON)).isEqualTo(other);
+    }
+
+    @Test
+    void aLeaderWithALeaseSurvivesAShortOutage() {
+        prepareWithLeases();
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        propose(leader, "a");
+        long epoch = cluster.status(leader).epoch();
+
+        simulation.network().isolate(leader);
+        others(leader).forEach(peer -> simulation.network().reset(leader, peer));
+        run(300);
+        simulation.network().heal();
+        propose(leader, "b");
+
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    private void prepareWithLeases() {
+        prepare(
+                3,
+                1,
+                protocol == Protocol.RAFT
+                        ? Raft.engine(RaftOptions.builder().leaseReads(0.01).build())
+                        : Paxos.engine(PaxosOptions.builder().leaseReads(0.01).build()));
+    }
+
+    private void readByLeaseForAWhile(PeerId peer) {
+        for (int i = 0; i < 30; i++) {
+            cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LEASE), SOON);
+            run(100);
+        }
     }
 }
