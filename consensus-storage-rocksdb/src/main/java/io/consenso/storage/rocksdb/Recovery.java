@@ -61,7 +61,11 @@ final class Recovery {
             if (last != null && last.sequence() != record.sequence()) {
                 table.apply(last.sequence(), last.changes(last.content(reader)));
             }
-            if (needed.add(record.segment())) {
+            if (last == null || last.segment() != record.segment()) {
+                // A segment that is used again may still contain an old copy of a repeated record. Its place in the
+                // order is that of its newest records.
+                needed.remove(record.segment());
+                needed.add(record.segment());
                 record.segment().setFirstSequence(record.sequence());
             }
             last = record;

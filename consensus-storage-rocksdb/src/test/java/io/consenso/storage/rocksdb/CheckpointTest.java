@@ -87,6 +87,51 @@ final class CheckpointTest {
         return new Log.Batch(hardState, truncateFrom, entries, Optional.empty());
     }
 
+    /** Regression: the file with the newest records counted as the oldest one, and was used again too early. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aFileThatIsUsedAgainMayContainAnOldCopyOfARepeatedRecord(int votes) throws IOException {
+        try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
+            for (int vote = 1; vote <= votes; vote++) {
+                Writes.write(storage, Writes.vote("vote " + vote));
+            }
+        }
+        long next = 1;
+        for (int entries : new int[] {30, 100, 0}) {
+            try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
+                assertThat(storage.log(Writes.GROUP).entries(1, next, Long.MAX_VALUE))
+                        .isEqualTo(Writes.entries(1, next, 1));
+                Writes.append(storage, next, next + entries);
+                Writes.write(storage, Writes.vote("after " + entries));
+                next += entries;
+            }
+        }
+    }
+
+    /** Each start repeats a record. Its copies get to all places of the files, which are soon used again. */
+    @Test
+    void keepsWhatIsNeededOverManyShortRuns() throws IOException {
+        Random random = new Random(Long.getLong("consenso.seed", 1));
+        StoredModel model = StoredModel.EMPTY;
+        for (int boot = 1; boot <= 200; boot++) {
+            try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
+                assertThat(StoredModel.read(storage)).isEqualTo(model);
+                for (int step = random.nextInt(7); step > 0; step--) {
+                    long next = model.group("a").last() + 1;
+                    Log.Batch change = switch (random.nextInt(12)) {
+                        case 0, 1 -> Writes.compact(next, 1);
+                        case 2, 3, 4, 5 -> Writes.put(Writes.entries(next, next + 1, 1));
+                        case 6 -> Writes.put(Writes.entries(next, next + 1 + random.nextInt(150), 1));
+                        default -> Writes.vote(boot + "." + step);
+                    };
+                    List<GroupBatch> batches = List.of(new GroupBatch("a", change));
+                    storage.write(batches);
+                    model = model.with(batches);
+                }
+            }
+        }
+    }
+
     /** A group that takes snapshots needs no more files, however much it writes. */
     @Test
     void usesFilesWithoutNeededEntriesAgain() throws IOException {
