@@ -41,7 +41,12 @@ final class Recovery {
      * @param last the last record, or null if there is none, for example in a new storage
      * @param sequence the sequence number of the last record, or of the first one if there is none
      */
-    record Found(List<Segment> segments, @Nullable JournalRecord last, long sequence) {}
+    record Found(List<Segment> segments, @Nullable JournalRecord last, long sequence) {
+        /** Returns an incarnation that no record has, so that the order of the copies of a record is known. */
+        long nextIncarnation(Identity stored) {
+            return 1 + Math.max(stored.incarnation(), last == null ? 0 : last.incarnation());
+        }
+    }
 
     /**
      * Reads the database and these segments. The last record is not applied yet, because it may be only in a cache, see
@@ -119,7 +124,7 @@ final class Recovery {
             incarnation = Math.max(incarnation, record.incarnation());
         }
         long ahead = incarnation - identity.incarnation();
-        if (!records.isEmpty() && ahead != 0 && ahead != 1) {
+        if (!records.isEmpty() && (ahead < 0 || (ahead > 1 && wasUsedAfterIdentity(records)))) {
             throw new UnusableStorageException(
                     directory,
                     "expected the log of incarnation " + identity.incarnation() + ", found that of " + incarnation
@@ -131,6 +136,13 @@ final class Recovery {
                     "its log has lost acknowledged writes: it ends at " + (expected - 1) + ", expected at least "
                             + acknowledged);
         }
+    }
+
+    /** Starts that were interrupted before they wrote the identity leave only copies of one record. */
+    private boolean wasUsedAfterIdentity(List<JournalRecord> records) {
+        long last = records.get(records.size() - 1).sequence();
+        return records.stream()
+                .anyMatch(record -> record.incarnation() > identity.incarnation() && record.sequence() < last);
     }
 
     private void readDatabase() throws IOException {

@@ -78,12 +78,12 @@ public final class RocksStorage implements Storage {
         resources.add(DirectoryLock.acquire(directory));
         StorageOpening opening = new StorageOpening(directory, self, options);
         Identity found = opening.identify();
-        identity = found.withIncarnation(found.incarnation() + 1);
         mark = Mark.open(directory, found.storageId());
         Database database = resources.add(opening.openDatabase(found));
         table = new LogTable(database);
         List<Segment> segments = SegmentPool.list(opening.journal());
         Recovery.Found recovered = recover(new Recovery(directory, found, database, table), segments);
+        identity = found.withIncarnation(recovered.nextIncarnation(found));
         space = new FreeSpace(self + ": the disk of " + directory, DiskReserve.of(directory, options.freeBytesMin()));
         SegmentPool pool = resources.add(new SegmentPool(
                 opening.journal(),

@@ -17,7 +17,7 @@ import org.rocksdb.WriteBatch;
  * <ol>
  *   <li>A new directory first gets its identity with incarnation 0, then its mark, then its log. While the incarnation
  *       is 0, nothing was acknowledged, and the next opening starts from the beginning.
- *   <li>The next incarnation is written to the journal first, then to the identity file. So the journal may be one
+ *   <li>The next incarnation is written to the journal first, then to the identity file. So the journal may be
  *       ahead, never behind.
  *   <li>Everything that exists is checked before anything is written.
  * </ol>

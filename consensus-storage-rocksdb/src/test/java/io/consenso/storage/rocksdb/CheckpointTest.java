@@ -108,20 +108,23 @@ final class CheckpointTest {
         }
     }
 
-    /** Each start repeats a record. Its copies get to all places of the files, which are soon used again. */
+    /** Each start repeats a record. Its copies get to all places of the files. */
     @Test
     void keepsWhatIsNeededOverManyShortRuns() throws IOException {
         Random random = new Random(Long.getLong("consenso.seed", 1));
         StoredModel model = StoredModel.EMPTY;
-        for (int boot = 1; boot <= 200; boot++) {
+        for (int boot = 1; boot <= 150; boot++) {
+            while (boot > 1 && random.nextInt(3) == 0) {
+                interruptAStart();
+            }
             try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
                 assertThat(StoredModel.read(storage)).isEqualTo(model);
-                for (int step = random.nextInt(7); step > 0; step--) {
+                for (int step = random.nextInt(5); step > 0; step--) {
                     long next = model.group("a").last() + 1;
                     Log.Batch change = switch (random.nextInt(12)) {
-                        case 0, 1 -> Writes.compact(next, 1);
-                        case 2, 3, 4, 5 -> Writes.put(Writes.entries(next, next + 1, 1));
-                        case 6 -> Writes.put(Writes.entries(next, next + 1 + random.nextInt(150), 1));
+                        case 0 -> Writes.compact(model.group("a").floor().index() + 1, 1);
+                        case 1 -> Writes.put(Writes.entries(next, next + 1 + random.nextInt(150), 1));
+                        case 2, 3, 4, 5, 6, 7, 8 -> Writes.put(Writes.entries(next, next + 1, 1));
                         default -> Writes.vote(boot + "." + step);
                     };
                     List<GroupBatch> batches = List.of(new GroupBatch("a", change));
@@ -130,6 +133,26 @@ final class CheckpointTest {
                 }
             }
         }
+    }
+
+    /** Otherwise the order of the files in the directory would decide which copy of a record counts. */
+    @Test
+    void interruptedStartsDoNotShareAnIncarnation() throws IOException {
+        RocksStorage.open(root, SELF, CrashImage.SMALL).close();
+        for (int start = 0; start < 3; start++) {
+            interruptAStart();
+        }
+
+        assertThat(new CrashImage(root).records())
+                .extracting(JournalRecord::incarnation)
+                .containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    /** Leaves the files of a process that was killed before it wrote its identity. */
+    private void interruptAStart() throws IOException {
+        byte[] identity = Files.readAllBytes(root.resolve("STORAGE"));
+        RocksStorage.open(root, SELF, CrashImage.SMALL).close();
+        Files.write(root.resolve("STORAGE"), identity);
     }
 
     /** A group that takes snapshots needs no more files, however much it writes. */

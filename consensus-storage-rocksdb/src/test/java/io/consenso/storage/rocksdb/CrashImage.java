@@ -53,7 +53,7 @@ record CrashImage(Path directory) {
         for (Segment segment : SegmentPool.list(directory.resolve("log/journal"))) {
             records.addAll(JournalRecord.find(new SegmentReader(0), segment, storageId, 1));
         }
-        records.sort(Comparator.comparingLong(JournalRecord::sequence));
+        records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparing(JournalRecord::incarnation));
         return records;
     }
 

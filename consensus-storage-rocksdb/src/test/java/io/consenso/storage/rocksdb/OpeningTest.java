@@ -239,8 +239,20 @@ final class OpeningTest {
         // Now the log has the second incarnation, but the identity file has the first.
         Files.write(directory.resolve("STORAGE"), before);
         try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
-            assertThat(storage.incarnation()).isEqualTo(2);
+            assertThat(storage.incarnation()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void refusesAnIdentityFromABackup() throws IOException {
+        openAndClose();
+        byte[] before = Files.readAllBytes(directory.resolve("STORAGE"));
+        try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
+            Writes.write(storage, Writes.vote("later"));
+        }
+        openAndClose();
+        Files.write(directory.resolve("STORAGE"), before);
+        assertRefused().hasMessageContaining("one of them is an older copy");
     }
 
     @Test
