@@ -82,7 +82,6 @@ final class RaftEngine implements Engine<Message> {
         }
         boolean isUnwanted =
                 message instanceof Message.ElectionRequest && !(message instanceof Message.RequestTransferVote);
-
         if (message.term() > node.term()) {
             if (isUnwanted && role.hasLiveLeader()) {
                 return;

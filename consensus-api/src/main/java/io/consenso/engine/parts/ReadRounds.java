@@ -109,7 +109,6 @@ public final class ReadRounds {
 
     /** Grants the reads of this round and of all earlier ones. Called when a majority has answered the round. */
     public void confirm(long round) {
-
         while (!open.isEmpty() && open.element().number() <= round) {
             Round confirmed = open.remove();
             confirmed.readers().forEach(reader -> answers.grant(reader, confirmed.readIndex()));
