@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
@@ -44,7 +45,8 @@ final class ClientServer implements Transport.Receiver {
     /** A client repeats a request if the reply is lost. This many changes are then not executed again. */
     private static final int FINISHED_MAX = 1_024;
 
-    private static final int CALL_OVERHEAD_BYTES = 512;
+    /** Requests up to this length are limited only by their number, like the queries of the replica's own process. */
+    private static final int SHORT_REQUEST_BYTES = 256;
 
     private final Replica.Parts parts;
     private final Replica replica;
@@ -54,6 +56,7 @@ final class ClientServer implements Transport.Receiver {
     private final Map<Call, CompletableFuture<ClientReply>> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Call> finished = new ArrayDeque<>();
     private final AtomicLong callBytes = new AtomicLong();
+    private final AtomicInteger callsInProgress = new AtomicInteger();
 
     private record Call(PeerId client, long id) {}
 
@@ -153,20 +156,23 @@ final class ClientServer implements Transport.Receiver {
 
     /** Executes a request, unless it repeats one that is in progress or a recent change. */
     private void call(Call call, ClientRequest request) {
-        if (callBytes.get() >= parts.options().pendingBytesMax()) {
+        // The request and a copy of the query.
+        long bytes = request.getSerializedSize() <= SHORT_REQUEST_BYTES ? 0 : 2L * request.getSerializedSize();
+        if (callsInProgress.get() >= parts.options().pendingCommandsMax()
+                || (bytes > 0 && callBytes.get() >= parts.options().pendingBytesMax())) {
             // The client repeats it.
             return;
         }
         CompletableFuture<ClientReply> result = new CompletableFuture<>();
         CompletableFuture<ClientReply> earlier = calls.putIfAbsent(call, result);
         if (earlier == null) {
-            // The request and a copy of the query.
-            long bytes = 2L * request.getSerializedSize() + CALL_OVERHEAD_BYTES;
+            callsInProgress.incrementAndGet();
             callBytes.addAndGet(bytes);
             var unused = execute(call.client(), request)
                     .exceptionally(failure -> failure(failure, request))
                     .thenAccept(reply -> {
                         result.complete(reply.setId(call.id()).build());
+                        callsInProgress.decrementAndGet();
                         callBytes.addAndGet(-bytes);
                         finish(call, isChange(request) && parts.transport().mayAdminister(call.client()));
                         sessions.send(call.client(), reply);

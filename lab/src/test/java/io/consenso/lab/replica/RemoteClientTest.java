@@ -272,6 +272,18 @@ class RemoteClientTest extends ReplicaTest {
     }
 
     @Test
+    void shortQueriesOfClientsAreLimitedOnlyByTheirNumber() {
+        options.pendingMax(64, 512);
+        PeerId only = start(1);
+        for (int i = 0; i < 100; i++) {
+            var unused = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
+        }
+        run(1_000);
+
+        assertThat(cluster.status(only).pending()).isEqualTo(64);
+    }
+
+    @Test
     void aReplyThatIsLongerThanAFrameDoesNotDelayTheNextOnes() {
         PeerId only = start(1);
         simulation.network().frameBytesMax(10_000);
