@@ -187,9 +187,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * After the faults, the group must soon have a leader, and new requests must succeed on every replica.
      */
     private void serves() {
-        // A replica may still restore a snapshot, or write one before it can close.
+        // A replica that closes waits for the snapshot that it restores or writes. Its next start restores it again.
         cluster.awaitLeader(timeouts(10)
-                .plus(environment.state().restoring())
+                .plus(environment.state().restoring().multipliedBy(2))
                 .plus(environment.state().writing()));
         awaitAllMembers();
         settledAt = simulation.now() + timeouts(5).toNanos();
