@@ -95,6 +95,10 @@ final class Ordering {
             received.pollFirstEntry();
         }
         Received before = received.getOrDefault(block.session(), new Received(block.first(), false, 0));
+        if (end <= before.floor()) {
+            // A late copy. It must not change which command is expected next.
+            return;
+        }
         long floor = Math.max(before.floor(), block.floor());
         boolean isGap = block.first() > before.next() && floor <= before.next();
         if (isGap && before.isAskedFor()) {
