@@ -41,6 +41,13 @@ final class EntryRecord {
         return new Entry(index, epoch, KINDS[record[KIND]], Bytes.wrap(record, HEADER, record.length - HEADER));
     }
 
+    /** Checks and decodes the entry that fills the buffer. Returns it with an empty payload. */
+    static Entry decodeWithoutPayload(String group, int number, long index, ByteBuffer record)
+            throws DamagedRecordException {
+        long epoch = verify(group, number, index, record);
+        return new Entry(index, epoch, KINDS[record.get(KIND)], Bytes.EMPTY);
+    }
+
     /** Checks the record in the buffer and returns its epoch. Changes the buffer's position. */
     static long verify(String group, int number, long index, ByteBuffer record) throws DamagedRecordException {
         if (record.remaining() < HEADER) {

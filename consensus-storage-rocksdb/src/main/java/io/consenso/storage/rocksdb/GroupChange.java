@@ -85,7 +85,7 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
         bytes.copyTo(record);
     }
 
-    /** Reads the next change of a record. Changes the position of the buffer. */
+    /** Reads the next change of a record, without the payloads of its entries. Changes the position of the buffer. */
     static GroupChange decode(ByteBuffer record, Segment segment, long recordAt) throws DamagedRecordException {
         int group = record.getInt();
         int flags = record.get();
@@ -101,20 +101,20 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
         for (int count = record.getInt(); count > 0; count--) {
             int start = record.position();
             long index = record.getLong();
-            entries.add(EntryRecord.decode("number " + group, group, index, takeArray(record)));
+            int length = record.getInt();
+            entries.add(EntryRecord.decodeWithoutPayload(
+                    "number " + group, group, index, record.slice(record.position(), length)));
+            record.position(record.position() + length);
             places.add(index, start, record.position());
         }
         return new GroupChange(group, name, new Log.Batch(hardState, truncateFrom, entries, floor), places.all());
     }
 
     private static Bytes take(ByteBuffer record) {
-        return Bytes.wrap(takeArray(record));
-    }
 
-    private static byte[] takeArray(ByteBuffer record) {
         byte[] bytes = new byte[record.getInt()];
         record.get(bytes);
-        return bytes;
+        return Bytes.wrap(bytes);
     }
 
     /** Joins consecutive entries. */

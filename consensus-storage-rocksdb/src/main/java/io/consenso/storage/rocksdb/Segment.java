@@ -11,6 +11,9 @@ import java.nio.file.Path;
 final class Segment {
     private static final int ZEROS = 1 << 20;
 
+    /** The JDK allocates native memory for each read. More than this would be new memory each time. */
+    private static final int READ_BYTES = 64 << 10;
+
     private final Path path;
     private final long size;
     private volatile long firstSequence;
@@ -67,7 +70,9 @@ final class Segment {
     void read(long at, byte[] target, int bytes) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
             file.seek(at);
-            file.readFully(target, 0, bytes);
+            for (int done = 0; done < bytes; done += READ_BYTES) {
+                file.readFully(target, done, Math.min(READ_BYTES, bytes - done));
+            }
         }
     }
 
