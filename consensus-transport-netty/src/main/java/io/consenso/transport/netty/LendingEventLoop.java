@@ -23,7 +23,11 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private static final long BLOCKED_MILLIS = 5;
 
     private static final long BLOCKED_NANOS = Duration.ofMillis(BLOCKED_MILLIS).toNanos();
+    /** In the long run, the thread is not lent for this multiple of the time for which tasks have blocked it. */
     private static final int PAUSE_FACTOR = 10;
+
+    /** Shorter pauses are skipped if they are rare. On a busy machine, any task may wait 5 ms for a processor. */
+    private static final long SKIPPED_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
     /** Each task costs a pass over the sockets, and a thread if one before it blocks. */
     private static final int WAITING_TASKS_MAX = 4;
@@ -138,7 +142,8 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
             long took = System.nanoTime() - lentAtNanos;
             if (took >= BLOCKED_NANOS) {
                 // More tasks of this kind may follow, and changing the thread takes time.
-                lendAgainAtNanos = lentAtNanos + (1 + PAUSE_FACTOR) * took;
+                long skipped = Math.min(lentAtNanos - lendAgainAtNanos, SKIPPED_PAUSE_NANOS);
+                lendAgainAtNanos = lentAtNanos + (1 + PAUSE_FACTOR) * took - skipped;
             }
             isTakenBack = true;
             while (isSubstituteRunning) {
