@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Replicates the leader's log to all peers (3.5). */
@@ -191,11 +192,13 @@ final class Replication {
         }
     }
 
-    void heartbeat(long round) {
+    void heartbeat(long round, Predicate<PeerId> receivers) {
         peers.values().removeIf(peer -> peer.isForgotten(node.commitIndex(), node.now(), node.electionTimeoutNanos()));
         for (PeerProgress peer : peers.values()) {
-            node.send(peer.peer(), new Message.Heartbeat(node.term(), knownCommit(peer), round));
-            peer.commitSent(knownCommit(peer));
+            if (receivers.test(peer.peer())) {
+                node.send(peer.peer(), new Message.Heartbeat(node.term(), knownCommit(peer), round));
+                peer.commitSent(knownCommit(peer));
+            }
         }
     }
 
