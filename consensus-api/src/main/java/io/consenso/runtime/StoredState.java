@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
@@ -53,6 +54,9 @@ final class StoredState {
     private volatile boolean isListed;
     private Version version;
     private boolean changed;
+
+    /** The encoded fields that an append does not change. Multi-Paxos has a new hard state with each append. */
+    private ByteString constantFields = ByteString.EMPTY;
 
     /**
      * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log.
@@ -385,9 +389,20 @@ final class StoredState {
             return batch;
         }
         batch.hardState().ifPresent(state -> engine = Optional.of(state));
-        changed = false;
+        if (changed || batch.entries().isEmpty() || constantFields.isEmpty()) {
+            constantFields = encodeConstantFields();
+            changed = false;
+        }
+        RuntimeState.Builder state = RuntimeState.newBuilder().setWriteOffset(counts.countHardState());
+        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));
+        // Two encoded messages together are one message with the fields of both.
+        byte[] encoded = constantFields.concat(state.build().toByteString()).toByteArray();
+        return new Log.Batch(
+                Optional.of(Bytes.wrap(encoded)), batch.truncateFrom(), batch.entries(), batch.compactTo());
+    }
+
+    private ByteString encodeConstantFields() {
         RuntimeState.Builder state = RuntimeState.newBuilder();
-        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer())));
         state.setEngineName(engineName);
         state.addAllPeers(peers.values());
         state.addAllReplacedStorageIds(replaced);
@@ -399,10 +414,6 @@ final class StoredState {
         }
         state.setStorageId(storageId);
         group.ifPresent(state::setGroup);
-        return new Log.Batch(
-                Optional.of(Bytes.wrap(state.build().toByteArray())),
-                batch.truncateFrom(),
-                batch.entries(),
-                batch.compactTo());
+        return state.build().toByteString();
     }
 }

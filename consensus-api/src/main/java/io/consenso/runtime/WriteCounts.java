@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>The count is the last index of the log plus a stored offset, so an append needs no further write. Loop lane only.
  */
 final class WriteCounts {
-    /** The counts of the peers are stored with each hard state, and at least after this number of entries. */
+    /** The counts of the peers are stored with each vote or promise, and at least after this number of entries. */
     private static final int STORED_EVERY = 256;
 
     private final Map<String, Seen> seen = new TreeMap<>();
@@ -66,9 +66,13 @@ final class WriteCounts {
         seen.keySet().removeIf(peer -> !members.contains(PeerId.of(peer)));
     }
 
-    /** Adds the counts to a hard state that will be written, and counts this write. */
+    /** Counts the write of a hard state. Returns the offset to store in it. */
+    long countHardState() {
+        return ++offset;
+    }
+
+    /** Adds the counts of the peers to a hard state. */
     void writeTo(RuntimeState.Builder state) {
-        state.setWriteOffset(++offset);
         seen.forEach((peer, known) -> state.addWriteCounts(PeerStorage.newBuilder()
                 .setPeer(peer)
                 .setStorageId(known.storageId())

@@ -108,19 +108,14 @@ final class RuntimeMutants {
                         "hard-state-not-stored",
                         "The stored batch contains the hard state of the engine.",
                         "StoredState",
-                        "engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer())));",
+                        "engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));",
                         ""),
-                mutant("hard-state-stored-late", "The newest hard state is stored.", "StoredState", """
-                        batch.hardState().ifPresent(state -> engine = Optional.of(state));
-                        changed = false;
-                        RuntimeState.Builder state = RuntimeState.newBuilder();
-                        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer())));
-                        """, """
-                        changed = false;
-                        RuntimeState.Builder state = RuntimeState.newBuilder();
-                        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer())));
-                        batch.hardState().ifPresent(newest -> engine = Optional.of(newest));
-                        """),
+                mutant(
+                        "hard-state-stored-late",
+                        "The newest hard state is stored.",
+                        "StoredState",
+                        "batch.hardState().ifPresent(state -> engine = Optional.of(state));",
+                        "Optional<Bytes> engine = this.engine; batch.hardState().ifPresent(newest -> this.engine = Optional.of(newest));"),
                 mutant(
                         "entries-leave-memory-before-durable",
                         "An entry stays in memory until it is on disk.",
