@@ -100,6 +100,15 @@ public interface EngineFactory<M> {
     }
 
     /**
+     * Returns whether the message only tells a follower what is committed. The runtime may delay it for some
+     * milliseconds. It drops it if another notice or a message with {@link #entries} follows for the same peer, so these
+     * must contain the commit index too. By default, false.
+     */
+    default boolean isCommitNotice(M message) {
+        return false;
+    }
+
+    /**
      * Returns the maximum length of a message in bytes, if no entry has a payload longer than {@code payloadBytesMax}.
      */
     long messageBytesMax(long payloadBytesMax);

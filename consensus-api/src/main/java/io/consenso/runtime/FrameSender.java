@@ -55,8 +55,13 @@ final class FrameSender {
     /** Any lane. */
     void send(List<Prepared> frames) {
         for (Prepared frame : frames) {
-            send(frame.to(), frame.prefix(), frame.content().get());
+            send(frame);
         }
+    }
+
+    /** Any lane. */
+    void send(Prepared frame) {
+        send(frame.to(), frame.prefix(), frame.content().get());
     }
 
     /** Sends a frame to the peer with its known storage id. Loop lane. */

@@ -59,6 +59,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final ReplicaLog log;
     private final LocalRequests requests;
     private final FrameSender frames;
+    private final CommitNotices<M> notices;
     private final ApplyLane apply;
     private final Snapshots snapshots;
     private final Ordering ordering;
@@ -120,6 +121,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         this.snapshots = snapshots;
         this.restored = restored;
         codec = setup.engine().codec();
+        notices = new CommitNotices<>(setup.engine(), frames);
         lane = parts.host().lightLane(parts.name() + "-loop");
         founders = log.stored().founders();
         Optional<Membership> members =
@@ -476,7 +478,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             clock.speedUp(now);
         }
         clock.follow(ready, log.tail().lastIndex(), now);
-        frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags(), clock.slowdown()));
+        sendNow(ready.sendNow(), now);
         write(ready, change);
         Progress before = progress;
         progress = ready.progress();
@@ -489,6 +491,15 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             log.tail().applied(apply.applied().index());
         }
         armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), formation.introduce(now)), now);
+    }
+
+    private void sendNow(List<Ready.Send<M>> messages, long now) {
+        if (!transfer.isIdle()) {
+            // This replica may stop soon.
+            notices.endSeries();
+        }
+        notices.send(
+                messages, frames.prepare(messages, codec, log.durableCount(), space.flags(), clock.slowdown()), now);
     }
 
     /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
@@ -596,7 +607,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         boolean isSteady =
                 transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
-        long wakeAt = Math.min(wakeIfIdleAt, Math.min(requests.wakeAt(now, clock), changesAt));
+        long wakeAt =
+                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock), changesAt));
         if (wakeAt < timerAtNanos) {
             timerAtNanos = wakeAt;
             lane.after(Math.max(0, wakeAt - now), () -> {
@@ -663,6 +675,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             case FORWARD -> {
                 Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
                 if (progress.role() == Role.LEADER) {
+                    notices.endSeries();
                     ordering.add(EntryCodec.fromProto(block.header(), block.rest()));
                 }
             }

@@ -95,6 +95,11 @@ public final class Paxos {
             return message instanceof Message.LearnReply reply ? reply.entries() : List.of();
         }
 
+        @Override
+        public boolean isCommitNotice(Message message) {
+            return message instanceof Message.Chosen;
+        }
+
         /**
          * Returns the bound on entries plus one payload, because the last entry of a {@link Message.Promise} may exceed
          * the bound.

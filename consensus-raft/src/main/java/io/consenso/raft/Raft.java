@@ -70,6 +70,11 @@ public final class Raft {
         }
 
         @Override
+        public boolean isCommitNotice(Message message) {
+            return message instanceof Message.CommitNotice;
+        }
+
+        @Override
         public long messageBytesMax(long payloadBytesMax) {
             return Math.max(options.entriesBytesMax(), payloadBytesMax);
         }

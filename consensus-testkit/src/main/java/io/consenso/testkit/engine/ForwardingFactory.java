@@ -73,6 +73,11 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     }
 
     @Override
+    public boolean isCommitNotice(M message) {
+        return factory.isCommitNotice(message);
+    }
+
+    @Override
     public long messageBytesMax(long payloadBytesMax) {
         return factory.messageBytesMax(payloadBytesMax);
     }

@@ -44,8 +44,8 @@ final class RuntimeMutants {
                         "promises-sent-before-the-write",
                         "A message that depends on a write is sent after it.",
                         "ReplicaLoop",
-                        "frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags(), clock.slowdown()));",
-                        "frames.send(frames.prepare(ready.sendNow(), codec, log.durableCount(), space.flags(), clock.slowdown())); frames.send(frames.prepare(ready.sendAfterPersist(), codec, 0, space.flags(), clock.slowdown()));"),
+                        "sendNow(ready.sendNow(), now);",
+                        "sendNow(ready.sendNow(), now); frames.send(frames.prepare(ready.sendAfterPersist(), codec, 0, space.flags(), clock.slowdown()));"),
                 mutant(
                         "promises-overtake-a-write-in-flight",
                         "A message without a write of its own waits for the writes in progress.",

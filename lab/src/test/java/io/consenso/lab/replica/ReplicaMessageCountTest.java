@@ -1,0 +1,132 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.PeerId;
+import io.consenso.testkit.simulation.LinkOptions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the messages that a busy leader leaves out, and the delays that this may cause. */
+class ReplicaMessageCountTest extends ReplicaTest {
+    private static final Duration DELAY_MAX = Duration.ofMillis(5);
+
+    private PeerId leader = PeerId.of("none");
+    private List<PeerId> followers = List.of();
+
+    private void startOnFastLinks() {
+        leader = start(3);
+        followers =
+                cluster.peers().stream().filter(peer -> !peer.equals(leader)).toList();
+        simulation.network().options(link(50));
+        cluster.peers().forEach(peer -> propose(peer, "opens a session"));
+        run(100);
+    }
+
+    private static LinkOptions link(long micros) {
+        return LinkOptions.reliable().withDelay(Duration.ofNanos(1_000 * micros), Duration.ofNanos(1_000));
+    }
+
+    private void write(int count) {
+        for (int i = 0; i < count; i++) {
+            propose(leader, "c");
+        }
+    }
+
+    private void read(int count) {
+        for (int i = 0; i < count; i++) {
+            cluster.await(ask(leader), SOON);
+        }
+    }
+
+    private long framesOf(Runnable action) {
+        long before = simulation.network().sent();
+        action.run();
+        return simulation.network().sent() - before;
+    }
+
+    private Duration timeOf(Runnable action) {
+        long before = simulation.now();
+        action.run();
+        return Duration.ofNanos(simulation.now() - before);
+    }
+
+    private void awaitFollowers() {
+        long committed = cluster.status(leader).commitIndex();
+        runUntil(() -> followers.stream().allMatch(peer -> cluster.status(peer).commitIndex() == committed));
+    }
+
+    @Test
+    void aSeriesOfCommandsNeedsNoCommitNotices() {
+        startOnFastLinks();
+        write(200);
+
+        // Two messages with the entry and two answers, and some heartbeats.
+        assertThat(framesOf(() -> write(100))).isBetween(350L, 420L);
+        assertThat(timeOf(this::awaitFollowers)).isLessThan(DELAY_MAX.plusMillis(1));
+    }
+
+    @Test
+    void requestsOnAFollowerDoNotWaitForADelayedNotice() {
+        startOnFastLinks();
+        write(200);
+
+        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
+        write(200);
+        assertThat(timeOf(() -> propose(followers.get(0), "forwarded"))).isLessThan(DELAY_MAX);
+    }
+
+    @Test
+    void aClientThatWaitsForTheFollowersIsRarelyDelayed() {
+        startOnFastLinks();
+        int delayed = 0;
+        for (int i = 0; i < 500; i++) {
+            write(1);
+            delayed += timeOf(this::awaitFollowers).compareTo(DELAY_MAX) >= 0 ? 1 : 0;
+        }
+
+        assertThat(delayed).isLessThan(5);
+    }
+
+    @Test
+    void frequentReadsAskOnePeer() {
+        startOnFastLinks();
+
+        assertThat(framesOf(() -> read(1_000))).isBetween(2_000L, 2_100L);
+    }
+
+    @Test
+    void readsAskTheOtherPeerSoonIfTheFastestOneIsSilent() {
+        startOnFastLinks();
+        simulation.network().options(leader, followers.get(1), link(200));
+        read(10);
+        simulation.network().cutOneWay(followers.get(0), leader);
+
+        assertThat(timeOf(() -> read(1))).isBetween(DELAY_MAX, DELAY_MAX.plusMillis(1));
+        assertThat(timeOf(() -> read(10))).isLessThan(DELAY_MAX);
+    }
+
+    @Test
+    void readsChangeToAPeerThatHasBecomeFaster() {
+        startOnFastLinks();
+        simulation.network().options(leader, followers.get(1), link(200));
+        read(10);
+        simulation.network().options(leader, followers.get(0), link(1_000));
+        read(100);
+
+        assertThat(timeOf(() -> read(10))).isLessThan(DELAY_MAX);
+    }
+
+    @Test
+    void aFollowerThatIsNotAskedStillGetsHeartbeats() {
+        startOnFastLinks();
+        simulation.network().options(link(700));
+        for (int i = 0; i < 30; i++) {
+            read(100);
+            followers.forEach(peer -> assertThat(cluster.status(peer).leader()).contains(leader));
+        }
+    }
+}
