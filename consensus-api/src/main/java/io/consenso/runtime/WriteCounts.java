@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>The count is the last index of the log plus a stored offset, so an append needs no further write. Loop lane only.
  */
 final class WriteCounts {
-    /** The counts of the peers are stored with each vote or promise, and at least after this number of entries. */
+    /** The counts of the peers are stored at least after this number of entries. */
     private static final int STORED_EVERY = 256;
 
     private final Map<String, Seen> seen = new TreeMap<>();

@@ -6,7 +6,6 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
-import io.consenso.engine.parts.FastestPeers;
 import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +32,6 @@ final class Leading extends Phase {
     private final Promises promises;
     private final ReadLease lease;
     private final ReadRounds reads;
-    private final FastestPeers fastest;
     private WindowQuorums readQuorums;
     private final HandOver handOver;
     private final MembershipProposer members;
@@ -125,7 +122,6 @@ final class Leading extends Phase {
         this.acceptor = acceptor;
         this.promises = promises;
         lease = new ReadLease(node.options().leaseTerms(), node::now);
-        fastest = new FastestPeers(node.now());
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
         old = new OldEntries(heartbeatNanos(), node.now());
@@ -179,7 +175,7 @@ final class Leading extends Phase {
 
     @Override
     long wakeAtNanos() {
-        return node().others().isEmpty() ? Long.MAX_VALUE : Math.min(heartbeatAt, fastest.wakeAtNanos());
+        return node().others().isEmpty() ? Long.MAX_VALUE : heartbeatAt;
     }
 
     /**
@@ -421,9 +417,6 @@ final class Leading extends Phase {
             }
             members.tick();
         }
-        if (fastest.timesOut(node().now())) {
-            heartbeat();
-        }
     }
 
     /**
@@ -438,25 +431,19 @@ final class Leading extends Phase {
         }
     }
 
-    private void heartbeat() {
-        heartbeat(peer -> true);
-    }
-
     /**
-     * Sends a heartbeat to these peers. Reads call this method often, so it must not restart the heartbeat timer. Lost
+     * Sends a heartbeat to every peer. Reads call this method often, so it must not restart the heartbeat timer. Lost
      * messages are sent again only when that timer ends.
      */
-    private void heartbeat(Predicate<PeerId> receivers) {
+    private void heartbeat() {
         if (lease.isEnabled()) {
             lease.sent(reads.next());
         }
         long round = reads.newest();
         for (PeerId peer : node().others()) {
-            if (receivers.test(peer)) {
-                long watermark = watermarkFor(peer);
-                node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
-                peer(peer).sentChosen = watermark;
-            }
+            long watermark = watermarkFor(peer);
+            node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
+            peer(peer).sentChosen = watermark;
         }
     }
 
@@ -506,7 +493,7 @@ final class Leading extends Phase {
         // The peer may have an old vote that no promise has reported. Its slot is not chosen, but quorum reads wait for
         // it, so the leader must propose in all slots up to it.
         takeOverTo = Math.max(takeOverTo, reply.last());
-        fastest.answered(from, reply.round(), confirmReads(), node().now());
+        confirmReads();
     }
 
     @Override
@@ -549,14 +536,12 @@ final class Leading extends Phase {
         }
     }
 
-    /** Grants the reads of the newest round that a quorum has answered, and returns its number. */
-    private long confirmReads() {
+    private void confirmReads() {
         checkReadQuorums();
         long round = node().quorums()
                 .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peer(peer).round);
         lease.confirmed(round);
         reads.confirm(round);
-        return round;
     }
 
     /** Sends the answer to a read to this replica or to the peer that asked. */
@@ -601,7 +586,7 @@ final class Leading extends Phase {
         }
         // The leader knows which slots are chosen only after it has completed the slots of earlier leaders.
         if (node().chosen() >= initialTakeOverTo && reads.open()) {
-            heartbeat(fastest.begin(reads.newest(), node().now()) ? fastest::contains : peer -> true);
+            heartbeat();
             confirmReads();
         }
         if (open.isEmpty()) {

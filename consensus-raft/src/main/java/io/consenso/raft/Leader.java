@@ -8,7 +8,6 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine.Proposal;
-import io.consenso.engine.parts.FastestPeers;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.engine.parts.Window;
@@ -31,7 +30,6 @@ final class Leader extends RaftRole {
     private final ReadLease lease;
     private final LeaseGuard guard;
     private final ReadRounds reads;
-    private final FastestPeers fastest;
     private final Window uncommitted = new Window();
     private final long noopIndex;
     private long heartbeatAt;
@@ -49,7 +47,6 @@ final class Leader extends RaftRole {
         reconfiguration = new Reconfiguration(node, replication);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         guard = new LeaseGuard(node, lease, isSuccessor);
-        fastest = new FastestPeers(node.now());
         reads = new ReadRounds(node::commitIndex, new ReadAnswers(node), lease);
         noopIndex = node.log().lastIndex() + 1;
         node.append(new Entry(noopIndex, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
@@ -78,9 +75,7 @@ final class Leader extends RaftRole {
 
     @Override
     long wakeAtNanos() {
-        return Math.min(
-                guard.wakeAtNanos(),
-                replication.peers().isEmpty() ? Long.MAX_VALUE : Math.min(heartbeatAt, fastest.wakeAtNanos()));
+        return Math.min(guard.wakeAtNanos(), replication.peers().isEmpty() ? Long.MAX_VALUE : heartbeatAt);
     }
 
     /** Returns whether this leader must step down: it has lost its majority, or it was removed and had time to leave. */
@@ -108,7 +103,7 @@ final class Leader extends RaftRole {
         if (node().now() >= transferEndsAt) {
             successor = null;
         }
-        if (fastest.timesOut(node().now()) || node().now() >= heartbeatAt) {
+        if (node().now() >= heartbeatAt) {
             heartbeat();
         }
     }
@@ -162,7 +157,7 @@ final class Leader extends RaftRole {
     }
 
     private void heartbeat() {
-        replication.heartbeat(reads.newest(), peer -> true);
+        replication.heartbeat(reads.newest());
         heartbeatAt = node().now() + node().options().heartbeatInterval().toNanos();
         // The request to the successor may be lost.
         isSuccessorTold = false;
@@ -231,11 +226,7 @@ final class Leader extends RaftRole {
     void beforePoll() {
         // A leader knows the commit index only after it has committed an entry of its own term (6.4, step 1).
         if (node().commitIndex() >= noopIndex && reads.open()) {
-            if (fastest.begin(reads.newest(), node().now())) {
-                replication.heartbeat(reads.newest(), fastest::contains);
-            } else {
-                heartbeat();
-            }
+            heartbeat();
             confirmReads();
         }
         advanceMembership();
@@ -288,14 +279,11 @@ final class Leader extends RaftRole {
     @Override
     void onHeartbeatReply(PeerId from, Message.HeartbeatReply reply) {
         replication.answeredHeartbeat(from, reply.round());
-        fastest.answered(from, reply.round(), confirmReads(), node().now());
+        confirmReads();
     }
 
-    /** Grants the reads of the newest round that a quorum has answered, and returns its number. */
-    private long confirmReads() {
-        long round = replication.majorityReached(PeerProgress::round, reads.newest());
-        reads.confirm(round);
-        return round;
+    private void confirmReads() {
+        reads.confirm(replication.majorityReached(PeerProgress::round, reads.newest()));
     }
 
     /**

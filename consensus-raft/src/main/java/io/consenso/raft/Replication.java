@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Replicates the leader's log to all peers (3.5). */
@@ -192,13 +191,11 @@ final class Replication {
         }
     }
 
-    void heartbeat(long round, Predicate<PeerId> receivers) {
+    void heartbeat(long round) {
         peers.values().removeIf(peer -> peer.isForgotten(node.commitIndex(), node.now(), node.electionTimeoutNanos()));
         for (PeerProgress peer : peers.values()) {
-            if (receivers.test(peer.peer())) {
-                node.send(peer.peer(), new Message.Heartbeat(node.term(), knownCommit(peer), round));
-                peer.commitSent(knownCommit(peer));
-            }
+            node.send(peer.peer(), new Message.Heartbeat(node.term(), knownCommit(peer), round));
+            peer.commitSent(knownCommit(peer));
         }
     }
 

@@ -705,8 +705,8 @@ final class PaxosMutants {
                         "reads-delay-repetition",
                         "Frequent reads do not delay the repetition of lost proposals.",
                         "Leading",
-                        "peer -> true); confirmReads();",
-                        "peer -> true); heartbeatAt = node().now() + heartbeatNanos(); confirmReads();",
+                        "heartbeat(); confirmReads();",
+                        "heartbeat(); heartbeatAt = node().now() + heartbeatNanos(); confirmReads();",
                         "PaxosEngineContractTest#aLostProposalIsRepeatedHoweverOftenReadsCome"),
                 mutant(
                         "votes-delay-repetition",

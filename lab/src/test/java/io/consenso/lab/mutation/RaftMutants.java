@@ -387,7 +387,7 @@ final class RaftMutants {
                         "read-without-a-round",
                         "A leader answers a read after a majority has confirmed that it still leads (6.4).",
                         "Leader",
-                        "reads.confirm(round);",
+                        "reads.confirm(replication.majorityReached(PeerProgress::round, reads.newest()));",
                         "reads.confirm(reads.newest());"),
                 mutant(
                         "read-confirmed-by-an-earlier-round",

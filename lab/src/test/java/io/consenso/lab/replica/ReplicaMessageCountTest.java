@@ -36,12 +36,6 @@ class ReplicaMessageCountTest extends ReplicaTest {
         }
     }
 
-    private void read(int count) {
-        for (int i = 0; i < count; i++) {
-            cluster.await(ask(leader), SOON);
-        }
-    }
-
     private long framesOf(Runnable action) {
         long before = simulation.network().sent();
         action.run();
@@ -89,44 +83,5 @@ class ReplicaMessageCountTest extends ReplicaTest {
         }
 
         assertThat(delayed).isLessThan(5);
-    }
-
-    @Test
-    void frequentReadsAskOnePeer() {
-        startOnFastLinks();
-
-        assertThat(framesOf(() -> read(1_000))).isBetween(2_000L, 2_100L);
-    }
-
-    @Test
-    void readsAskTheOtherPeerSoonIfTheFastestOneIsSilent() {
-        startOnFastLinks();
-        simulation.network().options(leader, followers.get(1), link(200));
-        read(10);
-        simulation.network().cutOneWay(followers.get(0), leader);
-
-        assertThat(timeOf(() -> read(1))).isBetween(DELAY_MAX, DELAY_MAX.plusMillis(1));
-        assertThat(timeOf(() -> read(10))).isLessThan(DELAY_MAX);
-    }
-
-    @Test
-    void readsChangeToAPeerThatHasBecomeFaster() {
-        startOnFastLinks();
-        simulation.network().options(leader, followers.get(1), link(200));
-        read(10);
-        simulation.network().options(leader, followers.get(0), link(1_000));
-        read(100);
-
-        assertThat(timeOf(() -> read(10))).isLessThan(DELAY_MAX);
-    }
-
-    @Test
-    void aFollowerThatIsNotAskedStillGetsHeartbeats() {
-        startOnFastLinks();
-        simulation.network().options(link(700));
-        for (int i = 0; i < 30; i++) {
-            read(100);
-            followers.forEach(peer -> assertThat(cluster.status(peer).leader()).contains(leader));
-        }
     }
 }
