@@ -5,6 +5,7 @@ package io.consenso.testkit.trial;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.Status;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
@@ -269,26 +270,26 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     }
 
     /**
-     * In a group with a witness, waits until the other replicas have what the leader has. If only the leader and the
-     * witness had a command, the others could not lead.
+     * In a group with a witness, waits until no replica is late. Otherwise only the leader and the witness might have a
+     * command, and the others could not lead. Under load, a slow write or a snapshot can make a replica late at any
+     * time. So the clients pause, and then send requests for less than a heartbeat interval.
      */
     private void awaitDataFor(PeerId leader) {
         if (trial.hasWitness()) {
             long deadline = simulation.now() + timeToCatchUp().toNanos();
-            while (!isFollowedClosely(leader)) {
+            do {
                 require(simulation.now() < deadline, "not all replicas have the commands of the leader");
-            }
-            pass(timeouts(1));
+                passWithoutLoadUntil(simulation.now() + timeouts(2).toNanos());
+            } while (!cluster.peersWithData().stream().allMatch(peer -> hasLogOf(leader, peer)));
+            pass(timeouts(1).dividedBy(20));
         }
     }
 
-    /** Returns whether all replicas learn within an election timeout what the leader has committed now. */
-    private boolean isFollowedClosely(PeerId leader) {
-        long known = cluster.status(leader).commitIndex();
-        return simulation.runUntil(
-                () -> cluster.peersWithData().stream()
-                        .allMatch(peer -> cluster.status(peer).commitIndex() >= known),
-                timeouts(1));
+    private boolean hasLogOf(PeerId leader, PeerId peer) {
+        Status status = cluster.status(peer);
+        return status.unsyncedBytes() == 0
+                && status.commitIndex()
+                        >= cluster.node(leader).storage().log(Group.NAME).lastIndex();
     }
 
     /** Returns whether a snapshot arrives within seconds although some of its pieces are lost. */
