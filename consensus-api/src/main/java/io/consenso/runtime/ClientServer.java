@@ -37,16 +37,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
 final class ClientServer implements Transport.Receiver {
     /** A client repeats a request if the reply is lost. This many changes are then not executed again. */
     private static final int FINISHED_MAX = 1_024;
 
-    /** Requests up to this length are limited only by their number, like the queries of the replica's own process. */
-    private static final int SHORT_REQUEST_BYTES = 256;
+    private static final int ADMIN_CALLS_MAX = 1_024;
 
     private final Replica.Parts parts;
     private final Replica replica;
@@ -55,8 +52,10 @@ final class ClientServer implements Transport.Receiver {
     private final SnapshotServer snapshots;
     private final Map<Call, CompletableFuture<ClientReply>> calls = new ConcurrentHashMap<>();
     private final ArrayDeque<Call> finished = new ArrayDeque<>();
-    private final AtomicLong callBytes = new AtomicLong();
-    private final AtomicInteger callsInProgress = new AtomicInteger();
+    private final CallLimit queries;
+
+    /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
+    private final CallLimit adminCalls;
 
     private record Call(PeerId client, long id) {}
 
@@ -71,6 +70,9 @@ final class ClientServer implements Transport.Receiver {
         this.loop = loop;
         this.sessions = sessions;
         this.snapshots = snapshots;
+        ReplicaOptions options = parts.options();
+        queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
+        adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
     }
 
     @Override
@@ -156,30 +158,29 @@ final class ClientServer implements Transport.Receiver {
 
     /** Executes a request, unless it repeats one that is in progress or a recent change. */
     private void call(Call call, ClientRequest request) {
-        // The request and a copy of the query.
-        long bytes = request.getSerializedSize() <= SHORT_REQUEST_BYTES ? 0 : 2L * request.getSerializedSize();
-        if (callsInProgress.get() >= parts.options().pendingCommandsMax()
-                || (bytes > 0 && callBytes.get() >= parts.options().pendingBytesMax())) {
+        CallLimit limit = request.hasQuery() ? queries : adminCalls;
+        int bytes = request.getSerializedSize();
+        if (!limit.tryAcquire(bytes)) {
             // The client repeats it.
             return;
         }
         CompletableFuture<ClientReply> result = new CompletableFuture<>();
         CompletableFuture<ClientReply> earlier = calls.putIfAbsent(call, result);
-        if (earlier == null) {
-            callsInProgress.incrementAndGet();
-            callBytes.addAndGet(bytes);
-            var unused = execute(call.client(), request)
-                    .exceptionally(failure -> failure(failure, request))
-                    .thenAccept(reply -> {
-                        result.complete(reply.setId(call.id()).build());
-                        callsInProgress.decrementAndGet();
-                        callBytes.addAndGet(-bytes);
-                        finish(call, isChange(request) && parts.transport().mayAdminister(call.client()));
-                        sessions.send(call.client(), reply);
-                    });
-        } else if (earlier.isDone()) {
-            sessions.send(call.client(), earlier.join().toBuilder());
+        if (earlier != null) {
+            limit.release(bytes);
+            if (earlier.isDone()) {
+                sessions.send(call.client(), earlier.join().toBuilder());
+            }
+            return;
         }
+        var unused = execute(call.client(), request)
+                .exceptionally(failure -> failure(failure, request))
+                .thenAccept(reply -> {
+                    result.complete(reply.setId(call.id()).build());
+                    limit.release(bytes);
+                    finish(call, isChange(request) && parts.transport().mayAdminister(call.client()));
+                    sessions.send(call.client(), reply);
+                });
     }
 
     private synchronized void finish(Call call, boolean isKept) {

@@ -284,6 +284,22 @@ class RemoteClientTest extends ReplicaTest {
     }
 
     @Test
+    void waitingQueriesDoNotDelayAnAdministrator() {
+        options.pendingMax(64, 100_000);
+        PeerId only = start(1);
+        for (int i = 0; i < 100; i++) {
+            var unused = remotely(open -> open.query(Bytes.ofLong(1), ReadMode.atLeast(1_000)));
+        }
+        run(1_000);
+
+        CompletableFuture<Membership> members = remotely(open -> open.admin().members());
+        run(100);
+
+        assertThat(cluster.status(only).pending()).isEqualTo(64);
+        assertThat(members).isCompletedWithValue(cluster.status(only).membership());
+    }
+
+    @Test
     void aReplyThatIsLongerThanAFrameDoesNotDelayTheNextOnes() {
         PeerId only = start(1);
         simulation.network().frameBytesMax(10_000);
