@@ -603,13 +603,37 @@ class ReplicaProposalTest extends ReplicaTest {
         PeerId leader = start(3);
         PeerId follower = others(leader).get(0);
         propose(follower, "opens the session");
+        assertLoggedOnceAfterALoss(leader, follower, 2);
+    }
+
+    @Test
+    void aLateCopyOfForwardedCommandsDoesNotHideALoss() {
+        PeerId leader = start(3);
+        PeerId follower = others(leader).get(0);
+        propose(follower, "opens the session");
+        List<Bytes> copies = new ArrayList<>();
+        simulation.network().filter((sender, to, group, frame) -> {
+            if (isForward(frame)) {
+                copies.add(frame);
+            }
+            return Verdict.DELIVER;
+        });
+        propose(follower, "arrives twice");
+        propose(follower, "raises the floor");
+        node(follower).run(() -> node(follower).transport().send(GROUP, leader, Frame.of(copies.get(0))));
+        run(100);
+        assertLoggedOnceAfterALoss(leader, follower, 1);
+    }
+
+    /** Forwards 50 commands one by one, and drops the frame with this number. */
+    private void assertLoggedOnceAfterALoss(PeerId leader, PeerId follower, int lost) {
         delayMessages(50, 50);
         long before = logBytes(leader);
         int[] forwarded = new int[1];
         simulation
                 .network()
                 .filter((sender, to, group, frame) ->
-                        isForward(frame) && ++forwarded[0] == 2 ? Verdict.DROP : Verdict.DELIVER);
+                        isForward(frame) && ++forwarded[0] == lost ? Verdict.DROP : Verdict.DELIVER);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             answers.add(send(follower, "x".repeat(1_000)));
