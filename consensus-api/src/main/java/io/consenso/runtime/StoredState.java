@@ -56,7 +56,7 @@ final class StoredState {
     private boolean changed;
 
     /** The encoded fields that an append does not change. Multi-Paxos has a new hard state with each append. */
-    private ByteString constantFields = ByteString.EMPTY;
+    private ByteString cachedFields = ByteString.EMPTY;
 
     /**
      * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log.
@@ -389,19 +389,19 @@ final class StoredState {
             return batch;
         }
         batch.hardState().ifPresent(state -> engine = Optional.of(state));
-        if (changed || batch.entries().isEmpty() || constantFields.isEmpty()) {
-            constantFields = encodeConstantFields();
+        if (changed || batch.entries().isEmpty() || cachedFields.isEmpty()) {
+            cachedFields = encodeCachedFields();
             changed = false;
         }
         RuntimeState.Builder state = RuntimeState.newBuilder().setWriteOffset(counts.countHardState());
         engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));
         // Two encoded messages together are one message with the fields of both.
-        byte[] encoded = constantFields.concat(state.build().toByteString()).toByteArray();
+        byte[] encoded = cachedFields.concat(state.build().toByteString()).toByteArray();
         return new Log.Batch(
                 Optional.of(Bytes.wrap(encoded)), batch.truncateFrom(), batch.entries(), batch.compactTo());
     }
 
-    private ByteString encodeConstantFields() {
+    private ByteString encodeCachedFields() {
         RuntimeState.Builder state = RuntimeState.newBuilder();
         state.setEngineName(engineName);
         state.addAllPeers(peers.values());

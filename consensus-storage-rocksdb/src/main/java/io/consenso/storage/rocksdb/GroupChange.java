@@ -111,7 +111,6 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
     }
 
     private static Bytes take(ByteBuffer record) {
-
         byte[] bytes = new byte[record.getInt()];
         record.get(bytes);
         return Bytes.wrap(bytes);

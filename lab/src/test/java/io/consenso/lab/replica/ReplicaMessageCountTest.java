@@ -21,13 +21,11 @@ class ReplicaMessageCountTest extends ReplicaTest {
         leader = start(3);
         followers =
                 cluster.peers().stream().filter(peer -> !peer.equals(leader)).toList();
-        simulation.network().options(link(50));
+        simulation
+                .network()
+                .options(LinkOptions.reliable().withDelay(Duration.ofNanos(50_000), Duration.ofNanos(1_000)));
         cluster.peers().forEach(peer -> propose(peer, "opens a session"));
         run(100);
-    }
-
-    private static LinkOptions link(long micros) {
-        return LinkOptions.reliable().withDelay(Duration.ofNanos(1_000 * micros), Duration.ofNanos(1_000));
     }
 
     private void write(int count) {
