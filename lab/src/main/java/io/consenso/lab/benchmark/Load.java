@@ -133,4 +133,15 @@ public final class Load {
         TimeUnit.MICROSECONDS.sleep((long) (seconds * 1e6));
         return interval();
     }
+
+    /** Like {@link #measure}, but goes on for up to 30 s until a request succeeds. A slow system may need that long. */
+    Interval measureUntilASuccess(double seconds) throws InterruptedException {
+        interval();
+        long successBefore = successNanos;
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        do {
+            TimeUnit.MICROSECONDS.sleep((long) (seconds * 1e6));
+        } while (successNanos == successBefore && System.nanoTime() < end);
+        return interval();
+    }
 }

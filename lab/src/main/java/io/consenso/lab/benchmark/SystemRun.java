@@ -113,12 +113,13 @@ public final class SystemRun {
 
     private double measure(BenchCluster cluster, String test, int inFlight, int bytes, Load load) throws Exception {
         try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
-            double seconds = plan.number("seconds");
-            load.measure(Math.min(1, seconds / 4));
+            load.measure(Math.min(1, plan.number("seconds") / 4.0));
+            long start = System.nanoTime();
             long cpu = cluster.cpuNanos();
             long written = cluster.writtenBytes();
             long flushes = DiskFlushes.count();
-            Load.Interval result = load.measure(seconds);
+            Load.Interval result = load.measureUntilASuccess(plan.number("seconds"));
+            double seconds = (System.nanoTime() - start) / 1e9;
             double answered = result.micros().getTotalCount();
             if (answered == 0) {
                 throw new IllegalStateException("no " + test + " has succeeded, " + result.failed() + " have failed");
