@@ -611,17 +611,10 @@ class ReplicaProposalTest extends ReplicaTest {
         PeerId leader = start(3);
         PeerId follower = others(leader).get(0);
         propose(follower, "opens the session");
-        List<Bytes> copies = new ArrayList<>();
-        simulation.network().filter((sender, to, group, frame) -> {
-            if (isForward(frame)) {
-                copies.add(frame);
-            }
-            return Verdict.DELIVER;
-        });
+        List<Frame> copies = recordForwards(follower);
         propose(follower, "arrives twice");
         propose(follower, "raises the floor");
-        node(follower).run(() -> node(follower).transport().send(GROUP, leader, Frame.of(copies.get(0))));
-        run(100);
+        replay(follower, leader, copies.subList(0, 1));
         assertLoggedOnceAfterALoss(leader, follower, 1);
     }
 
