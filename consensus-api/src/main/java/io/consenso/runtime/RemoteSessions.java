@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
@@ -28,7 +29,10 @@ final class RemoteSessions {
     private static final int REPLY_OVERHEAD_BYTES = 128;
 
     private final Replica.Parts parts;
-    private final Map<OpenSession, Opening> opening = new ConcurrentHashMap<>();
+
+    /** By the encoded request. The hash code of a message would load its descriptors, which delays each start. */
+    private final Map<ByteString, Opening> opening = new ConcurrentHashMap<>();
+
     private final Map<Long, Owner> owners = new ConcurrentHashMap<>();
 
     /** Loop lane only. */
@@ -46,7 +50,7 @@ final class RemoteSessions {
     void awaitOpening(PeerId client, long requestId, OpenSession request) {
         opening.values().removeIf(waiting -> waiting.client().equals(client));
         owners.values().removeIf(owner -> owner.client().equals(client) && owner.nonceHigh() != request.getNonceHigh());
-        opening.put(request, new Opening(client, requestId));
+        opening.put(request.toByteString(), new Opening(client, requestId));
     }
 
     boolean isOwner(PeerId client, ClientCommands commands) {
@@ -54,7 +58,7 @@ final class RemoteSessions {
     }
 
     void opened(OpenSession request, long session) {
-        Opening waiting = opening.remove(request);
+        Opening waiting = opening.remove(request.toByteString());
         if (waiting != null) {
             owners.put(session, new Owner(waiting.client(), request.getNonceHigh()));
             OpenedSession.Builder opened = OpenedSession.newBuilder()
