@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress.Fetch;
+import io.consenso.engine.parts.CatchUpPace;
 import io.consenso.paxos.Message.LearnReply;
 import io.consenso.paxos.Message.LearnRequest;
 import io.consenso.paxos.Message.Run;
@@ -41,6 +42,7 @@ final class Learner {
     private Optional<Fetch> fetch = Optional.empty();
 
     private final LearnWindow window;
+    private final CatchUpPace pace;
     private Optional<PeerId> asked = Optional.empty();
     private long askAt;
     private long askAfterFailureAt = Long.MIN_VALUE;
@@ -54,6 +56,7 @@ final class Learner {
     Learner(Node node) {
         this.node = node;
         window = new LearnWindow(node.options());
+        pace = new CatchUpPace(node.now());
         askAt = Long.MAX_VALUE;
         progressAt = node.now();
     }
@@ -172,12 +175,20 @@ final class Learner {
             askAt = hasOutdatedRecord() || isUrgent ? node.now() : node.now() + node.electionTimeoutNanos() / 32;
         }
         if (askAt <= node.now()) {
+            if (isPaced() && !pace.tryBeginStep(chosenElsewhere, node.now())) {
+                askAt = pace.nextStepAtNanos();
+                return;
+            }
             if (asked.isPresent()) {
                 window.lost();
             }
             ask();
         }
         isUrgent = false;
+    }
+
+    private boolean isPaced() {
+        return !node.isVoter();
     }
 
     private boolean isStoring() {
@@ -208,7 +219,8 @@ final class Learner {
         long first = node.chosen() + 1;
         long last = Math.min(
                 chosenAt.getOrDefault(peer, 0L), first + 2L * node.options().slotsMax() - 1);
-        node.send(peer, new LearnRequest(first, last, runs(first, last), window.bytes()));
+        long bytesMax = isPaced() ? Math.min(window.bytes(), pace.leftBytes()) : window.bytes();
+        node.send(peer, new LearnRequest(first, last, runs(first, last), bytesMax));
         window.asked(node.now());
         asked = Optional.of(peer);
         askAt = node.now() + window.timeoutNanos();
@@ -262,6 +274,9 @@ final class Learner {
                     ahead.add(slot);
                 }
             }
+        }
+        if (isPaced()) {
+            pace.transferred(reply.entries());
         }
         reply.entries().forEach(this::learn);
         long before = node.chosen();

@@ -75,7 +75,8 @@ final class Leader extends RaftRole {
 
     @Override
     long wakeAtNanos() {
-        return Math.min(guard.wakeAtNanos(), replication.peers().isEmpty() ? Long.MAX_VALUE : heartbeatAt);
+        long sendAt = replication.peers().isEmpty() ? Long.MAX_VALUE : Math.min(heartbeatAt, replication.wakeAtNanos());
+        return Math.min(guard.wakeAtNanos(), sendAt);
     }
 
     /** Returns whether this leader must step down: it has lost its majority, or it was removed and had time to leave. */

@@ -3,6 +3,7 @@
 package io.consenso.raft;
 
 import io.consenso.PeerId;
+import io.consenso.engine.parts.CatchUpPace;
 import io.consenso.engine.parts.Window;
 
 /**
@@ -25,6 +26,7 @@ final class PeerProgress {
     private final boolean isWitness;
     private final RaftOptions options;
     private final Window inFlight = new Window();
+    private final CatchUpPace pace;
     private final long addedAt;
     private long removedAt = Long.MAX_VALUE;
     private long forgetAtNanos = Long.MAX_VALUE;
@@ -47,6 +49,7 @@ final class PeerProgress {
         this.addedAt = addedAt;
         this.options = options;
         this.next = next;
+        pace = new CatchUpPace(nowNanos);
         heardAt = nowNanos;
         lastProgressAt = nowNanos;
     }
@@ -67,6 +70,10 @@ final class PeerProgress {
     /** Returns whether the peer receives entries without commands. */
     boolean isWitness() {
         return isWitness;
+    }
+
+    CatchUpPace pace() {
+        return pace;
     }
 
     Mode mode() {

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.parts.CatchUpPace;
 import io.consenso.engine.parts.OldEntries;
 import io.consenso.spi.Entry;
 import java.util.Arrays;
@@ -23,6 +24,9 @@ final class Replication {
     private final Map<PeerId, PeerProgress> peers = new LinkedHashMap<>();
 
     private final OldEntries old;
+
+    /** When a member without a vote may receive its next entries, if one waits for that. */
+    private long wakeAtNanos = Long.MAX_VALUE;
 
     /** Starts replication. At first it assumes that every peer has the leader's whole log. */
     Replication(Node node) {
@@ -116,6 +120,7 @@ final class Replication {
      */
     void replicate() {
         old.update(node.log().lastIndex(), node.now());
+        wakeAtNanos = Long.MAX_VALUE;
         boolean isQuiet = node.log().lastIndex() == node.commitIndex();
         for (PeerProgress peer : peers.values()) {
             replicate(peer);
@@ -148,19 +153,43 @@ final class Replication {
         return Math.min(everywhere, anywhere);
     }
 
+    long wakeAtNanos() {
+        return wakeAtNanos;
+    }
+
     private void replicate(PeerProgress peer) {
         long last = peer.isWitness() ? lastForWitnesses() : node.log().lastIndex();
-        while (peer.mayAppend(last)) {
-            if (isBehindLog(peer)) {
-                offer(peer);
-                return;
+        if (peer.mayAppend(last) && isBehindLog(peer)) {
+            offer(peer);
+        } else if (peer.mayAppend(last) && !node.quorum().others().contains(peer.peer())) {
+            replicateInSteps(peer, last);
+        } else {
+            while (peer.mayAppend(last)) {
+                appendNext(peer, last, node.options().entriesBytesMax());
             }
-            List<Entry> entries =
-                    node.log().entriesFrom(peer.next(), node.options().entriesBytesMax());
-            long wanted = Math.min(peer.lastWanted(), last) - peer.next() + 1;
-            List<Entry> sent = wanted < entries.size() ? entries.subList(0, (int) wanted) : entries;
-            append(peer, peer.isWitness() ? sent.stream().map(Entry::forWitness).toList() : sent);
         }
+    }
+
+    private void replicateInSteps(PeerProgress peer, long last) {
+        CatchUpPace pace = peer.pace();
+        if (pace.tryBeginStep(node.log().lastIndex(), node.now())) {
+            while (peer.mayAppend(last) && pace.leftBytes() > 0) {
+                long bytesMax = Math.min(pace.leftBytes(), node.options().entriesBytesMax());
+                pace.transferred(appendNext(peer, last, bytesMax));
+            }
+        }
+        if (peer.mayAppend(last)) {
+            wakeAtNanos = Math.min(wakeAtNanos, pace.nextStepAtNanos());
+        }
+    }
+
+    /** Sends one message with the next entries up to index {@code last}, and returns them. */
+    private List<Entry> appendNext(PeerProgress peer, long last, long bytesMax) {
+        List<Entry> entries = node.log().entriesFrom(peer.next(), bytesMax);
+        long wanted = Math.min(peer.lastWanted(), last) - peer.next() + 1;
+        List<Entry> sent = wanted < entries.size() ? entries.subList(0, (int) wanted) : entries;
+        append(peer, peer.isWitness() ? sent.stream().map(Entry::forWitness).toList() : sent);
+        return sent;
     }
 
     private boolean isBehindLog(PeerProgress peer) {

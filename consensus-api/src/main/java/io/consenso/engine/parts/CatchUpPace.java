@@ -1,0 +1,70 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.engine.parts;
+
+import io.consenso.spi.Entry;
+import java.util.List;
+
+/**
+ * Limits how fast a member without a vote receives the log. The sender reads old entries from its disk and handles no
+ * commands meanwhile, so it must do this in short steps.
+ *
+ * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member catches up under any load.
+ */
+public final class CatchUpPace {
+    private static final long NANOS_PER_BYTE = 30;
+    private static final long STEP_BYTES = 128 << 10;
+
+    /** A step passes at most this much of its unused bytes on to the next one. */
+    private static final long SAVED_BYTES_MAX = 2 * STEP_BYTES;
+
+    /** What the last step has not used. Negative if it ended with a large entry. */
+    private long leftBytes = SAVED_BYTES_MAX;
+
+    private long stepAtNanos;
+    private long lastIndexAtStep;
+    private long bytesPerEntry;
+
+    /** Starts with enough bytes for one step. */
+    public CatchUpPace(long nowNanos) {
+        stepAtNanos = nowNanos;
+    }
+
+    /**
+     * Begins a step if one is due, and returns whether it did.
+     *
+     * @param lastIndex the end of the group's log
+     */
+    public boolean tryBeginStep(long lastIndex, long nowNanos) {
+        long bytes = Math.min(leftBytes, SAVED_BYTES_MAX)
+                + (nowNanos - stepAtNanos) / NANOS_PER_BYTE
+                + 2 * Math.max(0, lastIndex - lastIndexAtStep) * bytesPerEntry;
+        if (bytes < STEP_BYTES) {
+            return false;
+        }
+        leftBytes = bytes;
+        stepAtNanos = nowNanos;
+        lastIndexAtStep = lastIndex;
+        return true;
+    }
+
+    /** Returns how many bytes the current step may still transfer. */
+    public long leftBytes() {
+        return leftBytes;
+    }
+
+    /** Counts entries of the current step. */
+    public void transferred(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.size();
+        }
+        leftBytes -= bytes;
+        bytesPerEntry = entries.isEmpty() ? bytesPerEntry : bytes / entries.size();
+    }
+
+    /** Returns when the next step is due at the latest. It is due earlier if the log grows. */
+    public long nextStepAtNanos() {
+        return stepAtNanos + Math.max(0, STEP_BYTES - leftBytes) * NANOS_PER_BYTE;
+    }
+}
