@@ -81,9 +81,15 @@ final class Client {
         }
     }
 
-    /** Returns whether it sends commands without waiting for answers. */
+    /** Returns whether it sends commands without waiting for answers, or more queries than a replica accepts. */
     boolean mayOverload() {
-        return pattern == RequestPattern.WRITES || pattern == RequestPattern.BURSTS;
+        return switch (pattern) {
+            case CLOSED_LOOP -> false;
+            case WRITES, BURSTS -> true;
+            // A query waits for up to two round trips.
+            case READS ->
+                environment.links().delayMin().multipliedBy(4).dividedBy(load.interval()) >= load.pendingMax();
+        };
     }
 
     /** Stops sending requests by itself. Requests in progress may still be answered. */

@@ -65,7 +65,7 @@ final class Clients {
     }
 
     /**
-     * Stops sending commands without waiting for answers. A group under overload cannot answer in time.
+     * Stops the clients that may overload the group. A group under overload cannot answer in time.
      */
     void endOverload() {
         clients.stream().filter(Client::mayOverload).forEach(Client::stop);

@@ -277,10 +277,15 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private void awaitDataFor(PeerId leader) {
         if (trial.hasWitness()) {
             long deadline = simulation.now() + timeToCatchUp().toNanos();
-            do {
+            boolean haveLog = false;
+            while (!haveLog) {
                 require(simulation.now() < deadline, "not all replicas have the commands of the leader");
-                passWithoutLoadUntil(simulation.now() + timeouts(2).toNanos());
-            } while (!cluster.peersWithData().stream().allMatch(peer -> hasLogOf(leader, peer)));
+                clients.pause(timeouts(3));
+                pass(timeouts(2));
+                haveLog = cluster.peersWithData().stream().allMatch(peer -> hasLogOf(leader, peer));
+                // The leader must learn it, too.
+                pass(timeouts(1));
+            }
             pass(timeouts(1).dividedBy(20));
         }
     }
