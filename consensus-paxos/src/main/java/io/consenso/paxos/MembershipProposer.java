@@ -119,15 +119,16 @@ final class MembershipProposer {
     }
 
     /**
-     * Returns whether the new voters follow the log closely: they have learned in half an election timeout what was
-     * chosen at its beginning (Ongaro: Consensus, 4.2.1).
+     * Returns whether the new voters follow the log closely: they have learned in two election timeouts what was chosen
+     * at their beginning (Ongaro: Consensus, 4.2.1). A learner needs up to three round trips for that, because it must
+     * request the values. Its delay does not stop the group: a voter can vote in any slot.
      */
     private boolean haveCaughtUp(Set<PeerId> added) {
         long known = added.stream().mapToLong(this::knownAt).min().orElse(Long.MAX_VALUE);
         if (known < target) {
             return false;
         }
-        boolean isQuick = target > 0 && node.now() - targetAt <= node.electionTimeoutNanos() / 2;
+        boolean isQuick = target > 0 && node.now() - targetAt <= 2 * node.electionTimeoutNanos();
         target = node.chosen();
         targetAt = node.now();
         return isQuick || known >= target;

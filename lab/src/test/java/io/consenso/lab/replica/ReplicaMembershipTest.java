@@ -71,6 +71,19 @@ class ReplicaMembershipTest extends ReplicaTest {
     }
 
     @Test
+    void aVoterIsAddedUnderLoadThoughARoundTripTakesAThirdOfTheElectionTimeout() {
+        PeerId leader = startWithOthersWaiting(4, 1);
+        delayMessages(170, 1);
+        CompletableFuture<Membership> changed = cluster.changeMembership(leader, now -> now.withVoter(N4, "n4"));
+        for (int i = 0; i < 300; i++) {
+            var unused = send(leader, "c");
+            run(50);
+        }
+        assertThat(changed).isDone();
+        assertThat(changed.join().voters()).contains(N4);
+    }
+
+    @Test
     void allMembersAreReplacedInOneCall() {
         for (long seed = 1; seed <= 10; seed++) {
             PeerId leader = startWithOthersWaiting(6, seed);
