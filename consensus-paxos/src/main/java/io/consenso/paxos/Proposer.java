@@ -22,7 +22,7 @@ final class Proposer {
     private final Acceptor acceptor;
     private Phase phase;
     private int duelsLost;
-    private long raiseAt;
+    private long raiseAt = Long.MIN_VALUE;
     private boolean isVoter;
 
     Proposer(Node node, Learner learner, Acceptor acceptor) {

@@ -49,7 +49,10 @@ final class EngineHarness {
 
     PaxosOptions options = PaxosClusters.OPTIONS;
     Optional<SnapshotMeta> snapshot = Optional.empty();
-    long now = 1;
+
+    /** Negative, because a monotonic clock may be. */
+    long now = -1_000_000_000_000L;
+
     /** How many times entries were read from the log. */
     int reads;
 

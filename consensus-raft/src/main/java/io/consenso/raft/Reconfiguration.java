@@ -17,7 +17,7 @@ import java.util.Set;
 final class Reconfiguration {
     private final Node node;
     private final Replication replication;
-    private long roundEndsAt;
+    private long roundEndsAt = Long.MIN_VALUE;
     private long roundTarget;
 
     Reconfiguration(Node node, Replication replication) {

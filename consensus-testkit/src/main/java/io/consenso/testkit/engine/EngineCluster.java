@@ -48,7 +48,10 @@ public final class EngineCluster<M> {
     private final Map<PeerId, EngineReplica<M>> replicas = new LinkedHashMap<>();
     private final Set<String> cut = new TreeSet<>();
     private BooleanSupplier pollDeferred = () -> false;
-    private long now = 1_000_000_000L;
+
+    /** Negative, because a monotonic clock may be. An engine must not use 0 as a time in the past. */
+    private long now = -1_000_000_000_000L;
+
     private long lastId;
 
     /** Creates a group that has not started yet. */
