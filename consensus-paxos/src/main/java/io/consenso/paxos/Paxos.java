@@ -97,7 +97,8 @@ public final class Paxos {
 
         @Override
         public boolean isCommitNotice(Message message) {
-            return message instanceof Message.Chosen;
+            // A quorum read on a follower waits for the notice, without a message to the leader.
+            return message instanceof Message.Chosen && !options.quorumReads();
         }
 
         /**

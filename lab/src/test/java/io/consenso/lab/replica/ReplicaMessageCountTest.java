@@ -5,6 +5,9 @@ package io.consenso.lab.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
+import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
 import io.consenso.testkit.simulation.LinkOptions;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +21,13 @@ class ReplicaMessageCountTest extends ReplicaTest {
     private List<PeerId> followers = List.of();
 
     private void startOnFastLinks() {
-        leader = start(3);
+        startOnFastLinks(engine());
+    }
+
+    private void startOnFastLinks(EngineFactory<?> engine) {
+        prepare(3, 1, engine);
+        cluster.start();
+        leader = cluster.awaitLeader(SOON);
         followers =
                 cluster.peers().stream().filter(peer -> !peer.equals(leader)).toList();
         simulation
@@ -69,6 +78,16 @@ class ReplicaMessageCountTest extends ReplicaTest {
         assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
         write(200);
         assertThat(timeOf(() -> propose(followers.get(0), "forwarded"))).isLessThan(DELAY_MAX);
+    }
+
+    @Test
+    void aQuorumReadDoesNotWaitForADelayedNotice() {
+        startOnFastLinks(Paxos.engine(PaxosOptions.builder().quorumReads(true).build()));
+        write(200);
+        var unused = send(leader, "last");
+        simulation.run(Duration.ofNanos(80_000));
+
+        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX.dividedBy(2));
     }
 
     @Test
