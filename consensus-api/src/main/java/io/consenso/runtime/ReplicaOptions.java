@@ -132,7 +132,7 @@ public final class ReplicaOptions {
         private long largeSnapshotBytes = 128L << 20;
         private long trailingEntries = 1_000;
         private long trailingBytesMax = 32L << 20;
-        private long catchUpBytesMax = 2L << 30;
+        private long catchUpBytesMax = 4L << 30;
         private int snapshotChunkBytes = 1 << 20;
         private long snapshotBytesPerSecond = 64L << 20;
         private long cacheBytes = 16L << 20;
@@ -228,7 +228,8 @@ public final class ReplicaOptions {
 
         /**
          * Sets how many bytes of log are kept for a peer that fetches or restores a snapshot. If more are written
-         * before the peer has caught up, it needs a newer snapshot. Default: 2 GiB.
+         * before the peer has caught up, it needs a newer snapshot. A new member needs up to twice the bytes that are
+         * written while it fetches and restores, because it then receives the log at a limited speed. Default: 4 GiB.
          */
         public Builder catchUpBytesMax(long bytes) {
             catchUpBytesMax = bytes;

@@ -53,6 +53,9 @@ final class Learner {
     /** The batch that stores the values that a peer sent last. */
     private long learnedBatch;
 
+    /** Whether the peers treat this replica as a witness. It learns this before it learns the members. */
+    private boolean receivesNoCommands;
+
     Learner(Node node) {
         this.node = node;
         window = new LearnWindow(node.options());
@@ -187,8 +190,9 @@ final class Learner {
         isUrgent = false;
     }
 
+    /** A witness is not paced, because it cannot know how many bytes the peer reads for it. */
     private boolean isPaced() {
-        return !node.isVoter();
+        return !node.isVoter() && !receivesNoCommands;
     }
 
     private boolean isStoring() {
@@ -275,6 +279,7 @@ final class Learner {
                 }
             }
         }
+        receivesNoCommands |= reply.entries().stream().anyMatch(entry -> entry.kind() == Entry.Kind.OMITTED);
         if (isPaced()) {
             pace.transferred(reply.entries());
         }

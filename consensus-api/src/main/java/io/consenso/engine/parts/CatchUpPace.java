@@ -9,7 +9,7 @@ import java.util.List;
  * Limits how fast a member without a vote receives the log. The sender reads old entries from its disk and handles no
  * commands meanwhile, so it must do this in short steps.
  *
- * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member catches up under any load.
+ * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member always gains on the log.
  */
 public final class CatchUpPace {
     private static final long NANOS_PER_BYTE = 30;

@@ -4,16 +4,17 @@ package io.consenso.lab.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Membership.Change;
 import io.consenso.PeerId;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.simulation.LinkOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how fast members receive old entries. The log has 16 MiB when a test begins. */
+/** Tests how fast members receive old entries. */
 class ReplicaCatchUpTest extends ReplicaTest {
     private static final PeerId NEW = PeerId.of("n4");
     private static final String COMMAND = "x".repeat(64 << 10);
@@ -24,11 +25,14 @@ class ReplicaCatchUpTest extends ReplicaTest {
     @SuppressWarnings("NullAway.Init")
     private PeerId lateVoter;
 
-    @BeforeEach
-    void writeTheLogWithoutOneVoter() {
+    /** Writes 16 MiB. */
+    private void writeTheLogWithoutOneVoter(PeerId... witnesses) {
         prepare(4, 1);
         List<PeerId> founders = cluster.peers().subList(0, 3);
-        cluster.voters(peer -> founders).joining(List.of(NEW)).start();
+        cluster.voters(peer -> founders)
+                .joining(List.of(NEW))
+                .witnesses(witnesses)
+                .start();
         runUntil(() -> cluster.leader().isPresent());
         leader = cluster.leader().orElseThrow();
         lateVoter = others(leader, NEW).get(0);
@@ -56,6 +60,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
 
     @Test
     void aLearnerReceivesOldEntriesInShortSteps() {
+        writeTheLogWithoutOneVoter();
         Map<Long, Long> bytesByInterval = new HashMap<>();
         simulation.network().filter((from, to, group, frame) -> {
             if (to.equals(NEW)) {
@@ -71,6 +76,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
 
     @Test
     void aLearnerCatchesUpWhileTheLogGrowsBy64MiBPerSecond() {
+        writeTheLogWithoutOneVoter();
         addLearner();
         for (int i = 0; i < 400; i++) {
             var unused = send(leader, COMMAND);
@@ -82,7 +88,39 @@ class ReplicaCatchUpTest extends ReplicaTest {
     }
 
     @Test
+    void aNewVoterIsPromotedOnlyWhenItHasTheOldEntries() {
+        writeTheLogWithoutOneVoter();
+        long last = log(leader).lastIndex();
+        var unused = cluster.changeMembership(leader, now -> now.withVoter(NEW, "n4"));
+        runUntil(() -> cluster.status(leader)
+                .membership()
+                .change()
+                .filter(Change::isDecided)
+                .isPresent());
+
+        assertThat(log(NEW).lastIndex()).isGreaterThan(last);
+    }
+
+    /** The witness receives no commands, so it cannot know how fast the log grows in bytes. */
+    @Test
+    void aNewWitnessOnALongLinkIsPromotedUnderLoad() {
+        writeTheLogWithoutOneVoter(NEW);
+        LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(15), Duration.ofNanos(1_000));
+        simulation.network().options(leader, NEW, far);
+        simulation.network().options(NEW, leader, far);
+        others(leader, NEW).forEach(peer -> simulation.network().options(peer, NEW, far));
+        var unused = cluster.changeMembership(leader, now -> now.withWitness(NEW, "n4"));
+        for (int i = 0; i < 700; i++) {
+            var ignored = send(leader, COMMAND);
+            run(1);
+        }
+
+        assertThat(cluster.status(leader).membership().voters()).contains(NEW);
+    }
+
+    @Test
     void aVoterReceivesOldEntriesAsFastAsPossible() {
+        writeTheLogWithoutOneVoter();
         restart(lateVoter);
         runUntil(() -> texts(lateVoter).size() > 1);
 
