@@ -452,7 +452,8 @@ final class PaxosInvariants implements EngineObserver<Message> {
             violations.check(
                     there.orElse(0) == accepted.ballot()
                             || (there.orElse(0) > accepted.ballot()
-                                    && ledger.hasWritten(replica.self, slot, accepted.ballot())),
+                                    && (ledger.isPruned(slot)
+                                            || ledger.hasWritten(replica.self, slot, accepted.ballot()))),
                     "durability",
                     () -> accepted + " leaves " + replica + ", on its disk is in slot " + index + " a record of "
                             + there);

@@ -123,6 +123,11 @@ final class SlotLedger {
         return proposal != null && (proposal.wrote & bit(who)) != 0;
     }
 
+    /** Returns whether the slot is forgotten. A removed replica may still have it. */
+    boolean isPruned(long index) {
+        return index <= prunedTo;
+    }
+
     /** Records that the vote is on the peer's disk, or was. */
     void votes(PeerId who, long index, long ballot) {
         Slot slot = slots.get(index);
@@ -220,7 +225,7 @@ final class SlotLedger {
         });
     }
 
-    /** Forgets slots that no replica holds any more. */
+    /** Forgets slots that no member holds any more. */
     void prune(long toInclusive) {
         for (; prunedTo < toInclusive; prunedTo++) {
             slots.remove(prunedTo + 1);
