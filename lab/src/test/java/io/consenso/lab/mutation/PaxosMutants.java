@@ -658,7 +658,7 @@ final class PaxosMutants {
                         "A leader that receives a `Nack` with a higher ballot stops proposing under its own.",
                         "Proposer",
                         "if (phase.ballot() == Ballot.ZERO || phase.ballot() != nack.ballot()) {",
-                        "if (phase.ballot() != nack.ballot() || node.now() > 0) {",
+                        "if (phase.ballot() != nack.ballot() || node.now() > Long.MIN_VALUE) {",
                         "PhaseOneScenarioTest#p36_aLeaderProposesUnderAHigherBallotOnlyAfterANewPhaseOne"),
                 mutant(
                         "refusals-of-another-ballot-counted",
