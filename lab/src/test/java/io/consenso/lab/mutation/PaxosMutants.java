@@ -720,7 +720,7 @@ final class PaxosMutants {
                         "A candidate that must catch up does not prevent the election of others.",
                         "Preparing",
                         "if (mayDelayOthers()) {",
-                        "if (node().now() > 0) {",
+                        "if (node().now() > Long.MIN_VALUE) {",
                         "PartitionScenarioTest#aCandidateThatFetchesASnapshotDoesNotKeepOthersFromLeading"),
                 mutant(
                         "other-quorums-accepted",
@@ -734,7 +734,7 @@ final class PaxosMutants {
                         "A leader that cannot learn a chosen value prepares a new ballot.",
                         "Proposer",
                         "} else if (leading.isStuck()) {",
-                        "} else if (leading.isStuck() && node.now() < 0) {",
+                        "} else if (leading.isStuck() && node.now() == Long.MIN_VALUE) {",
                         "PaxosRareScenarioTest#aLeaderPreparesAgainWhenTheOnlyReplicaWithTheChosenEntriesCrashes"),
                 mutant(
                         "snapshot-replaced-by-any-offer",
