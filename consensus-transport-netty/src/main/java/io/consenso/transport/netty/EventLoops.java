@@ -15,6 +15,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
+import java.nio.channels.spi.SelectorProvider;
+import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -27,22 +29,23 @@ import java.util.concurrent.TimeUnit;
  */
 record EventLoops(
         EventLoopGroup group, Class<? extends SocketChannel> client, Class<? extends ServerSocketChannel> server) {
-    static EventLoops start(int threads, ThreadFactory factory) {
+    /** @param polling how long a thread polls before it sleeps */
+    static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
         try {
             if (WithEpoll.isAvailable()) {
-                return WithEpoll.start(threads, factory);
+                return WithEpoll.start(threads, polling, factory);
             }
         } catch (LinkageError e) {
             // The epoll classes are missing or belong to Netty 4.1.
         }
-        return startNio(threads, factory);
+        return startNio(threads, polling, factory);
     }
 
-    static EventLoops startNio(int threads, ThreadFactory factory) {
+    static EventLoops startNio(int threads, Duration polling, ThreadFactory factory) {
         try {
-            return WithNio.start(threads, factory);
+            return WithNio.start(threads, polling, factory);
         } catch (LinkageError e) {
-            return WithNetty41.start(threads, factory);
+            return WithNetty41.start(threads, polling, factory);
         }
     }
 
@@ -66,18 +69,22 @@ record EventLoops(
             return Epoll.isAvailable();
         }
 
-        static EventLoops start(int threads, ThreadFactory factory) {
+        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
             return new EventLoops(
-                    new LendingEventLoop.Group(threads, factory, EpollIoHandler.newFactory()),
+                    new LendingEventLoop.Group(
+                            threads, factory, EpollIoHandler.newFactory(0, Polling.factory(polling))),
                     EpollSocketChannel.class,
                     EpollServerSocketChannel.class);
         }
     }
 
     private static final class WithNio {
-        static EventLoops start(int threads, ThreadFactory factory) {
+        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
             return new EventLoops(
-                    new LendingEventLoop.Group(threads, factory, NioIoHandler.newFactory()),
+                    new LendingEventLoop.Group(
+                            threads,
+                            factory,
+                            NioIoHandler.newFactory(SelectorProvider.provider(), Polling.factory(polling))),
                     NioSocketChannel.class,
                     NioServerSocketChannel.class);
         }
@@ -85,9 +92,11 @@ record EventLoops(
 
     private static final class WithNetty41 {
         @SuppressWarnings("deprecation") // the only way in 4.1
-        static EventLoops start(int threads, ThreadFactory factory) {
+        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
             return new EventLoops(
-                    new NioEventLoopGroup(threads, factory), NioSocketChannel.class, NioServerSocketChannel.class);
+                    new NioEventLoopGroup(threads, factory, SelectorProvider.provider(), Polling.factory(polling)),
+                    NioSocketChannel.class,
+                    NioServerSocketChannel.class);
         }
     }
 }

@@ -47,7 +47,7 @@ public final class NettyOptions {
         addresses.forEach(address -> peers.put(PeerId.of("address." + peers.size()), AddressText.parse(address)));
         Builder builder = builder(self, peers);
         builder.isClient = true;
-        return builder;
+        return builder.polling(Duration.ZERO);
     }
 
     /** Returns a builder that starts with these settings. */
@@ -103,6 +103,10 @@ public final class NettyOptions {
         return set.threads;
     }
 
+    public Duration polling() {
+        return set.polling;
+    }
+
     public boolean isClient() {
         return set.isClient;
     }
@@ -125,6 +129,7 @@ public final class NettyOptions {
         private Duration reconnectMax = Duration.ofMillis(250);
         private Duration idleTimeout = Duration.ofMillis(1_500);
         private int threads = 1;
+        private Duration polling = Duration.ofNanos(200_000);
         private boolean isClient;
         private Optional<TlsOptions> tls = Optional.empty();
 
@@ -224,6 +229,16 @@ public final class NettyOptions {
             return this;
         }
 
+        /**
+         * Sets how long an event loop thread polls its sockets before it sleeps, at most 1 ms. This shortens latencies.
+         * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave. Set
+         * zero if the process has a quota of processor time. Default: 200 microseconds, and zero for a client.
+         */
+        public Builder polling(Duration max) {
+            polling = max;
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public NettyOptions build() {
             require(
@@ -242,6 +257,9 @@ public final class NettyOptions {
                     reconnectMin.compareTo(reconnectMax) <= 0,
                     "reconnectMin is longer than reconnectMax: " + reconnectMin);
             require(threads >= 1, "at least one thread is needed: " + threads);
+            require(
+                    !polling.isNegative() && polling.compareTo(Duration.ofMillis(1)) <= 0,
+                    "polling is 0 to 1 ms: " + polling);
             require(
                     isClient || tls.map(files -> files.identity().isPresent()).orElse(true),
                     "with TLS, a member needs a certificate and a key");

@@ -91,7 +91,10 @@ public final class NettyTransport implements Transport {
 
     static NettyTransport bind(NettyOptions options, Resolver resolver) throws IOException {
         String name = "consenso-transport-" + options.self();
-        return bind(options, resolver, EventLoops.start(options.threads(), new LoopThread.Factory(name)));
+        return bind(
+                options,
+                resolver,
+                EventLoops.start(options.threads(), options.polling(), new LoopThread.Factory(name)));
     }
 
     static NettyTransport bind(NettyOptions options, Resolver resolver, EventLoops loops) throws IOException {

@@ -43,8 +43,7 @@ class FailingMemoryTest {
     @MethodSource("seeds")
     void connectionsRecover(long seed) throws ReflectiveOperationException {
         // Only Netty knows whether a write that failed has released its buffer. Clocks, monitors and the loop of an
-        // event
-        // loop need no memory.
+        // event loop need no memory.
         var trial = FailingMemory.load(
                         Trial.class,
                         Channel.class,

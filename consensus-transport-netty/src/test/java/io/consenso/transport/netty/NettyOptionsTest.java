@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.consenso.PeerId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,7 @@ class NettyOptionsTest {
                 .reconnect(Duration.ofSeconds(2), Duration.ofSeconds(3))
                 .idleTimeout(Duration.ofSeconds(4))
                 .threads(5)
+                .polling(Duration.ofNanos(6))
                 .build();
         assertThat(changed.cluster()).isEqualTo("x");
         assertThat(changed.acceptsUnknownPeers()).isFalse();
@@ -53,6 +55,9 @@ class NettyOptionsTest {
         assertThat(changed.idleTimeout()).isEqualTo(Duration.ofSeconds(4));
         assertThat(changed.threads()).isEqualTo(5);
         assertThat(DEFAULTS.threads()).isEqualTo(1);
+        assertThat(changed.polling()).isEqualTo(Duration.ofNanos(6));
+        assertThat(DEFAULTS.polling()).isPositive();
+        assertThat(NettyOptions.client(List.of("host:1")).build().polling()).isZero();
     }
 
     @Test
@@ -76,5 +81,11 @@ class NettyOptionsTest {
                         .build());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DEFAULTS.toBuilder().threads(0).build());
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> DEFAULTS.toBuilder().polling(Duration.ofMillis(2)).build());
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> DEFAULTS.toBuilder().polling(Duration.ofNanos(-1)).build());
     }
 }

@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Transport;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +16,8 @@ class NioContractTest extends NettyTransportContractTest {
     protected Map<PeerId, Transport> create(List<PeerId> ids) throws IOException {
         Cluster cluster = new Cluster(ids);
         for (PeerId id : ids) {
-            EventLoops loops = EventLoops.startNio(1, new DefaultThreadFactory("consenso-transport-" + id, true));
+            EventLoops loops = EventLoops.startNio(
+                    1, Duration.ofNanos(200_000), new DefaultThreadFactory("consenso-transport-" + id, true));
             cluster.transports.put(
                     id,
                     NettyTransport.bind(

@@ -110,7 +110,8 @@ class OutageTest {
     }
 
     private void startWithScarceFiles(PeerId id) throws IOException {
-        EventLoops loops = EventLoops.startNio(1, new DefaultThreadFactory("consenso-transport-" + id, true));
+        EventLoops loops =
+                EventLoops.startNio(1, Duration.ZERO, new DefaultThreadFactory("consenso-transport-" + id, true));
         EventLoops scarce = new EventLoops(loops.group(), ScarceSocket.class, ScarceListener.class);
         NettyOptions options = quick(NettyOptions.builder(id, cluster.addresses).build());
         cluster.transports.put(id, NettyTransport.bind(options, Resolver.SYSTEM, scarce));

@@ -128,7 +128,7 @@ class ReconnectTest {
         Endpoint endpoint =
                 Endpoint.of(quick(NettyOptions.builder(A, cluster.addresses).build()));
         Link link = Objects.requireNonNull(endpoint.links().get(B));
-        EventLoops loops = EventLoops.start(1, new DefaultThreadFactory("consenso-transport-a", true));
+        EventLoops loops = EventLoops.start(1, Duration.ZERO, new DefaultThreadFactory("consenso-transport-a", true));
         AtomicInteger lookups = new AtomicInteger();
         Executor failsOnce = lookup -> {
             if (lookups.incrementAndGet() == 2) {

@@ -1,0 +1,78 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty;
+
+import io.netty.channel.SelectStrategy;
+import io.netty.channel.SelectStrategyFactory;
+import io.netty.util.IntSupplier;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets an event loop poll its sockets for a short time before it sleeps. On a virtual machine, waking a thread can take
+ * longer than a round trip. Between two polls, the thread offers its processor to other threads.
+ *
+ * <p>Polling that finds nothing in time is a loss: it uses the processor, or it has given the processor to a thread that
+ * keeps it for milliseconds. Pauses limit the losses to a twentieth of the time.
+ */
+final class Polling implements SelectStrategy {
+    private static final int PAUSE_FACTOR = 20;
+
+    /** Shorter pauses are skipped if they are rare. */
+    private static final long SKIPPED_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** A longer loss has another cause, for example a pause of the process. */
+    private static final long LOSS_NANOS_MAX = Duration.ofMillis(20).toNanos();
+
+    private final long nanosMax;
+    private final LongSupplier clock;
+    private boolean isPolling;
+    private long sinceNanos;
+    private long pausedUntilNanos;
+
+    /** @param nanosMax how long to poll before each sleep */
+    Polling(long nanosMax, LongSupplier clock) {
+        this.nanosMax = nanosMax;
+        this.clock = clock;
+        pausedUntilNanos = clock.getAsLong() - SKIPPED_PAUSE_NANOS;
+    }
+
+    static SelectStrategyFactory factory(Duration max) {
+        return () -> new Polling(max.toNanos(), System::nanoTime);
+    }
+
+    @Override
+    public int calculateStrategy(IntSupplier readySockets, boolean hasTasks) throws Exception {
+        try {
+            return poll(readySockets, hasTasks);
+        } catch (OutOfMemoryError e) {
+            // An error would end the event loop. The next pass tries again.
+            return 0;
+        }
+    }
+
+    /** Polls once at most, because the event loop must also look for tasks of other threads. */
+    private int poll(IntSupplier readySockets, boolean hasTasks) throws Exception {
+        if (hasTasks) {
+            isPolling = false;
+            return readySockets.get();
+        }
+        long now = clock.getAsLong();
+        if (!isPolling) {
+            sinceNanos = now;
+        }
+        long pauseNanos = pausedUntilNanos - now;
+        if (now - sinceNanos >= nanosMax || pauseNanos > 0) {
+            isPolling = false;
+            long lostNanos = Math.min(now - sinceNanos, LOSS_NANOS_MAX);
+            pausedUntilNanos = now + Math.max(pauseNanos, -SKIPPED_PAUSE_NANOS) + PAUSE_FACTOR * lostNanos;
+            return SELECT;
+        }
+        int ready = readySockets.get();
+        isPolling = ready == 0;
+        if (isPolling) {
+            Thread.yield();
+        }
+        return ready;
+    }
+}
