@@ -158,6 +158,11 @@ final class LogTail implements LogView {
     }
 
     @Override
+    public synchronized long lastIndexToInspect() {
+        return memoryFrom > last && inFlight.isEmpty() ? Math.min(last, log.lastIndexToInspect()) : last;
+    }
+
+    @Override
     public OptionalLong epochAt(long index) {
         synchronized (this) {
             if (index == floor.index()) {
@@ -229,7 +234,8 @@ final class LogTail implements LogView {
         }
         found.addAll(there);
         long next = there.get(there.size() - 1).index() + 1;
-        return next >= until || log.entries(next, until, 1).isEmpty();
+        return next >= until
+                || (log.epochAt(next).isEmpty() && log.entries(next, until, 1).isEmpty());
     }
 
     private static boolean fits(List<Entry> found, Entry next, long bytesMax) {

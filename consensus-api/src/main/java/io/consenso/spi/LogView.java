@@ -26,6 +26,14 @@ public interface LogView {
     long lastIndex();
 
     /**
+     * Returns the last index that an engine must read when it starts. The storage has checked the later entries, and
+     * none of them changes the members. By default, the last index.
+     */
+    default long lastIndexToInspect() {
+        return lastIndex();
+    }
+
+    /**
      * Returns the epoch of the entry at an index, or of the floor if the index is that of the floor. Returns empty if
      * there is no such entry.
      */

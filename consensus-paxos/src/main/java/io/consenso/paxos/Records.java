@@ -43,24 +43,24 @@ final class Records {
     private long last;
     private Optional<LogPosition> compactTo = Optional.empty();
 
-    /** Opens the stored records. Reads every record above slot {@code readable} once, to find damaged ones. */
+    /** Opens the stored records. Looks for damaged ones and for changes of the members above slot {@code readable}. */
     Records(LogView stored, long readable) {
         this.stored = stored;
         floor = stored.floor();
         last = stored.lastIndex();
         InvariantViolation.check(last >= floor.index(), "the last index of the log is below its floor");
-        inspect(Math.max(readable, floor.index()) + 1);
+        inspect(Math.max(readable, floor.index()) + 1, stored.lastIndexToInspect());
     }
 
-    private void inspect(long from) {
+    private void inspect(long from, long to) {
         long slot = from;
-        while (slot <= last) {
+        while (slot <= to) {
             try {
-                List<Entry> there = stored.entries(slot, last + 1, INSPECTED_BYTES);
+                List<Entry> there = stored.entries(slot, to + 1, INSPECTED_BYTES);
                 there.forEach(this::noteKind);
-                slot = there.isEmpty() ? last + 1 : there.get(there.size() - 1).index() + 1;
+                slot = there.isEmpty() ? to + 1 : there.get(there.size() - 1).index() + 1;
             } catch (UncheckedIOException e) {
-                long end = Math.min(last, slot + INSPECTED_SLOTS - 1);
+                long end = Math.min(to, slot + INSPECTED_SLOTS - 1);
                 for (; slot <= end; slot++) {
                     inspectOne(slot);
                 }

@@ -44,7 +44,7 @@ final class Recovery {
                 membership,
                 boot.snapshot(),
                 boot.nowNanos());
-        findMemberships(node);
+        findMemberships(node, boot.log().lastIndexToInspect());
         // A fetched snapshot can be durable before the term in which the leader offered it.
         if (snapshotEpoch > hardState.term()) {
             node.setHardState(snapshotEpoch, Optional.empty());
@@ -69,10 +69,10 @@ final class Recovery {
         return node.drainWrite();
     }
 
-    /** Reads the log after the snapshot, because it can contain changes of the members. */
-    private static void findMemberships(Node node) {
+    /** Reads the log after the snapshot, as far as it can contain changes of the members. */
+    private static void findMemberships(Node node, long last) {
         long next = node.commitIndex() + 1;
-        while (next <= node.log().lastIndex()) {
+        while (next <= Math.min(last, node.log().lastIndex())) {
             List<Entry> entries = node.log().entriesFrom(next, READ_BYTES_MAX);
             entries.forEach(node.memberships()::appended);
             next += entries.size();

@@ -510,6 +510,9 @@ public abstract class LogContract extends StorageFixture {
             long budget = random.nextInt(2000);
             assertThat(log.entries(from, to, budget)).isEqualTo(expected(from, to, budget));
             assertThat(log.entries(1, ALL, ALL)).isEqualTo(new ArrayList<>(entries.values()));
+            assertThat(log.lastIndexToInspect()).isLessThanOrEqualTo(last());
+            assertThat(entries.tailMap(log.lastIndexToInspect(), false).values())
+                    .noneMatch(entry -> entry.kind() == Kind.MEMBERSHIP);
         }
 
         private List<Entry> expected(long from, long to, long budget) {

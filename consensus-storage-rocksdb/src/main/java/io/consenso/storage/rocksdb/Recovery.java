@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -192,7 +193,9 @@ final class Recovery {
                 break;
             }
             long index = entryKey.getLong(Integer.BYTES);
-            runs = runs.with(index, EntryRecord.verify(log.group(), log.number(), index, value(cursor)));
+            Entry entry = EntryRecord.decodeWithoutPayload(log.group(), log.number(), index, value(cursor));
+            log.note(entry);
+            runs = runs.with(index, entry.epoch());
         }
         return runs;
     }

@@ -31,6 +31,9 @@ final class RocksLog implements Log {
     private LogState staged = LogState.EMPTY;
     private volatile LogState state = LogState.EMPTY;
 
+    /** No entry above this index changes the members. After a read has failed, {@link Long#MAX_VALUE}. */
+    private volatile long inspectTo;
+
     /** @param changing the monitor that is held during each change */
     RocksLog(String group, int number, Database database, Object changing) {
         this.group = group;
@@ -58,6 +61,13 @@ final class RocksLog implements Log {
         state = staged;
     }
 
+    /** Notes the kind of an entry that was checked or written. */
+    void note(Entry entry) {
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
+            inspectTo = Math.max(inspectTo, entry.index());
+        }
+    }
+
     /** Applies a change that is on disk. Readers see it after {@link #publish}. */
     void stage(GroupChange change) {
         LogState after = staged.with(change.batch());
@@ -65,6 +75,7 @@ final class RocksLog implements Log {
             journal.remove(from, Long.MAX_VALUE);
             stored.truncate(from);
         });
+        change.batch().entries().forEach(this::note);
         change.runs().forEach(journal::put);
         journal.remove(0, after.floor().index());
         staged = after;
@@ -106,6 +117,11 @@ final class RocksLog implements Log {
     }
 
     @Override
+    public long lastIndexToInspect() {
+        return Math.min(inspectTo, lastIndex());
+    }
+
+    @Override
     public OptionalLong epochAt(long index) {
         LogState now = state;
         if (index == now.floor().index()) {
@@ -129,6 +145,9 @@ final class RocksLog implements Log {
                 }
             }
         } catch (IOException e) {
+            synchronized (changing) {
+                inspectTo = Long.MAX_VALUE;
+            }
             throw new UncheckedIOException("group '" + group + "', entries from " + from + ": " + e.getMessage(), e);
         }
     }

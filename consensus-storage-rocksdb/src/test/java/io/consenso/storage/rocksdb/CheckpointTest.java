@@ -110,6 +110,20 @@ final class CheckpointTest {
 
     /** Each start repeats a record. Its copies get to all places of the files. */
     @Test
+    void findsAChangeOfTheMembersThatWasMovedToRocksDb() throws IOException {
+        try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
+            Writes.append(storage, 1, 11);
+            Writes.write(storage, Writes.put(List.of(new Entry(11, 1, Entry.Kind.MEMBERSHIP, Bytes.EMPTY))));
+            Writes.append(storage, 12, 3_000);
+        }
+        try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
+            RocksLog log = (RocksLog) storage.log(Writes.GROUP);
+            assertThat(log.journal().at(11)).isNull();
+            assertThat(log.lastIndexToInspect()).isEqualTo(11);
+        }
+    }
+
+    @Test
     void keepsWhatIsNeededOverManyShortRuns() throws IOException {
         Random random = new Random(Long.getLong("consenso.seed", 1));
         StoredModel model = StoredModel.EMPTY;

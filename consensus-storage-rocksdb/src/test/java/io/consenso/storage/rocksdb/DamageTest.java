@@ -280,9 +280,11 @@ final class DamageTest {
             Damage.flipBit(last.segment().path(), last.at() + last.length() - 100);
             Log log = storage.log(GROUP);
             assertThat(log.entries(1, 91, Long.MAX_VALUE)).hasSize(90);
+            assertThat(log.lastIndexToInspect()).isZero();
             assertThatThrownBy(() -> log.entries(91, 101, Long.MAX_VALUE))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("is damaged");
+            assertThat(log.lastIndexToInspect()).isEqualTo(100);
         }
     }
 

@@ -118,6 +118,15 @@ public final class MemoryLog implements Log {
     }
 
     @Override
+    public long lastIndexToInspect() {
+        return entries.descendingMap().values().stream()
+                .filter(entry -> entry.kind() == Entry.Kind.MEMBERSHIP || damaged.contains(entry.index()))
+                .mapToLong(Entry::index)
+                .findFirst()
+                .orElse(0);
+    }
+
+    @Override
     public OptionalLong epochAt(long index) {
         if (index == floor.index()) {
             return OptionalLong.of(floor.epoch());

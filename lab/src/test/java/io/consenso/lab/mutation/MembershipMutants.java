@@ -118,7 +118,7 @@ final class MembershipMutants {
                         "members-forgotten-at-restart",
                         "A restarted replica uses the members in its log.",
                         "raft/Recovery",
-                        "findMemberships(node);",
+                        "findMemberships(node, boot.log().lastIndexToInspect());",
                         "",
                         "MembershipScenarioTest#r36_aRestartedReplicaUsesTheMembersInItsLog"),
                 mutant(
