@@ -45,11 +45,7 @@ final class LogLane {
 
     private record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
         long bytes() {
-            long bytes = 0;
-            for (Entry entry : batch.batch().entries()) {
-                bytes += entry.size();
-            }
-            return bytes;
+            return Entry.sizeOf(batch.batch().entries());
         }
     }
 

@@ -70,7 +70,7 @@ final class LogTail implements LogView {
         change.truncateFrom().ifPresent(this::truncate);
         change.compactTo().ifPresent(this::compact);
         if (!change.entries().isEmpty()) {
-            long bytes = bytes(change.entries());
+            long bytes = Entry.sizeOf(change.entries());
             inFlight.add(new InFlight(batch, change.entries().get(0).index(), bytes));
             unsyncedBytes += bytes;
             for (Entry entry : change.entries()) {
@@ -225,7 +225,7 @@ final class LogTail implements LogView {
         if (from >= until) {
             return true;
         }
-        List<Entry> there = log.entries(from, until, Math.max(1, bytesMax - bytes(found)));
+        List<Entry> there = log.entries(from, until, Math.max(1, bytesMax - Entry.sizeOf(found)));
         if (there.isEmpty()) {
             return true;
         }
@@ -239,19 +239,11 @@ final class LogTail implements LogView {
     }
 
     private static boolean fits(List<Entry> found, Entry next, long bytesMax) {
-        return found.isEmpty() || bytes(found) + next.size() <= bytesMax;
-    }
-
-    private static long bytes(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.size();
-        }
-        return bytes;
+        return found.isEmpty() || Entry.sizeOf(found) + next.size() <= bytesMax;
     }
 
     private void collect(List<Entry> found, long from, long toExclusive, long bytesMax) {
-        long bytes = bytes(found);
+        long bytes = Entry.sizeOf(found);
         for (long index = from; index < Math.min(toExclusive, last + 1); index++) {
             Entry entry = ring[slot(index)];
             if (entry == null) {

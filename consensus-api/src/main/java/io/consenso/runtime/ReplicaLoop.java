@@ -651,9 +651,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 framesDropped.incrementAndGet();
                 return;
             }
-            for (Entry entry : entries) {
-                entryBytesReceived += entry.size();
-            }
+            entryBytesReceived += Entry.sizeOf(entries);
         }
         engine.receive(from, message);
     }

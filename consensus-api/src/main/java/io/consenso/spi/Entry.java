@@ -3,6 +3,7 @@
 package io.consenso.spi;
 
 import io.consenso.Bytes;
+import java.util.List;
 
 /**
  * An entry of the replicated log. The payload of a {@link Kind#COMMANDS} entry is a batch of commands that only the
@@ -44,5 +45,14 @@ public record Entry(long index, long epoch, Kind kind, Bytes payload) {
      */
     public int size() {
         return payload.length() + 32;
+    }
+
+    /** Returns the sum of the {@linkplain #size() sizes} of the entries. */
+    public static long sizeOf(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.size();
+        }
+        return bytes;
     }
 }

@@ -193,7 +193,7 @@ final class Records {
         for (long gap : List.copyOf(unreadable.subSet(Math.min(first, end), end))) {
             List<Entry> piece = from < gap ? stored.entries(from, gap, budget) : List.of();
             readable.addAll(piece);
-            budget -= piece.stream().mapToLong(Entry::size).sum();
+            budget -= Entry.sizeOf(piece);
             if (budget <= 0 || (!piece.isEmpty() && hasMore(piece, gap))) {
                 return readable;
             }

@@ -143,7 +143,7 @@ final class RaftLog {
     private static List<Entry> takeWithin(long bytesMax, List<Entry> from, List<Entry> head) {
         List<Entry> taken = new ArrayList<>(head.size() + from.size());
         taken.addAll(head);
-        long bytes = bytesOf(head);
+        long bytes = Entry.sizeOf(head);
         for (Entry entry : from) {
             bytes += entry.size();
             if (bytes > bytesMax && !taken.isEmpty()) {
@@ -152,14 +152,6 @@ final class RaftLog {
             taken.add(entry);
         }
         return taken;
-    }
-
-    static long bytesOf(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.size();
-        }
-        return bytes;
     }
 
     private static void checkConsecutive(List<Entry> entries, long from) {

@@ -201,7 +201,7 @@ final class Replication {
         LogPosition position = new LogPosition(previous, node.log().termAt(previous));
         node.send(peer.peer(), new Message.Append(node.term(), position, node.commitIndex(), entries));
         if (!entries.isEmpty()) {
-            peer.sent(previous + entries.size(), RaftLog.bytesOf(entries), node.now());
+            peer.sent(previous + entries.size(), Entry.sizeOf(entries), node.now());
         }
         peer.commitSent(Math.min(node.commitIndex(), previous + entries.size()));
     }

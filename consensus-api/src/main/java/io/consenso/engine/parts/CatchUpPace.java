@@ -55,10 +55,7 @@ public final class CatchUpPace {
 
     /** Counts entries of the current step. */
     public void transferred(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.size();
-        }
+        long bytes = Entry.sizeOf(entries);
         leftBytes -= bytes;
         bytesPerEntry = entries.isEmpty() ? bytesPerEntry : bytes / entries.size();
     }

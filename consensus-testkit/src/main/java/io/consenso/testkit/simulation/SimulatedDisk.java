@@ -474,9 +474,7 @@ public final class SimulatedDisk {
     static long bytes(List<GroupBatch> batches) {
         long bytes = 0;
         for (GroupBatch batch : batches) {
-            for (Entry entry : batch.batch().entries()) {
-                bytes += entry.size();
-            }
+            bytes += Entry.sizeOf(batch.batch().entries());
             bytes += batch.batch().hardState().map(Bytes::length).orElse(0);
         }
         return bytes;
