@@ -121,7 +121,8 @@ final class MembershipProposer {
     /**
      * Returns whether the new voters follow the log closely: they have learned in two election timeouts what was chosen
      * at their beginning (Ongaro: Consensus, 4.2.1). A learner needs up to three round trips for that, because it must
-     * request the values. Its delay does not stop the group: a voter can vote in any slot.
+     * request the values. A voter that is more than twice {@code slotsMax} behind does not vote. If a quorum needs it,
+     * commands wait until it has learned the missing values.
      */
     private boolean haveCaughtUp(Set<PeerId> added) {
         long known = added.stream().mapToLong(this::knownAt).min().orElse(Long.MAX_VALUE);
