@@ -27,6 +27,9 @@ public final class SystemRun {
     /** While the compilers use the processors, the throughput can stay low for 20 s and then triple. */
     private static final int WRITE_SECONDS_MIN = 40;
 
+    /** The first reads invalidate compiled code, and the compilers are busy again for about 10 s. */
+    private static final int READ_SECONDS_MIN = 16;
+
     private static final double OPEN_LOOP_SHARE = 0.7;
 
     private final int round;
@@ -96,7 +99,7 @@ public final class SystemRun {
             int seconds = 0;
             int slice = Math.min(plan.number("seconds"), 3);
             double best = 0;
-            int secondsMin = reads || Systems.isLimit(name) ? 0 : WRITE_SECONDS_MIN;
+            int secondsMin = Systems.isLimit(name) ? 0 : reads ? READ_SECONDS_MIN : WRITE_SECONDS_MIN;
             for (int steady = 0;
                     (steady < STEADY_SLICES || seconds < secondsMin) && seconds < plan.number("warmup");
                     steady++) {
