@@ -103,7 +103,12 @@ final class Report {
                 bytes,
                 own,
                 ratios);
-        byLoad(title + ": CPU time of all replicas per request in us", test, bytes, systems.keySet(), medians(CPU));
+        byLoad(
+                title + ": CPU time of all replicas per request in us / time stolen by the host in %",
+                test,
+                bytes,
+                systems.keySet(),
+                medians(CPU, "stolen %"));
         if (test.equals("write")) {
             byLoad(
                     title + ": bytes written per command and replica / flushes of the disk per second",

@@ -120,7 +120,8 @@ public final class SystemRun {
             long start = System.nanoTime();
             long cpu = cluster.cpuNanos();
             long written = cluster.writtenBytes();
-            long flushes = DiskFlushes.count();
+            long flushes = MachineCounters.diskFlushes();
+            double stolen = MachineCounters.stolenSeconds();
             Load.Interval result = load.measureUntilASuccess(plan.number("seconds"));
             double seconds = (System.nanoTime() - start) / 1e9;
             double answered = result.micros().getTotalCount();
@@ -135,7 +136,8 @@ public final class SystemRun {
             print(test, inFlight, bytes, "failed", (double) result.failed());
             print(test, inFlight, bytes, "cpu us", (cluster.cpuNanos() - cpu) / 1e3 / answered);
             print(test, inFlight, bytes, "disk bytes", (cluster.writtenBytes() - written) / answered / BenchGroup.SIZE);
-            print(test, inFlight, bytes, "flushes per s", (DiskFlushes.count() - flushes) / seconds);
+            print(test, inFlight, bytes, "flushes per s", (MachineCounters.diskFlushes() - flushes) / seconds);
+            print(test, inFlight, bytes, "stolen %", 100 * (MachineCounters.stolenSeconds() - stolen) / seconds);
             return result.perSecond();
         }
     }
