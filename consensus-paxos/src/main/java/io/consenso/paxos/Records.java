@@ -49,10 +49,11 @@ final class Records {
         floor = stored.floor();
         last = stored.lastIndex();
         InvariantViolation.check(last >= floor.index(), "the last index of the log is below its floor");
-        inspect(Math.max(readable, floor.index()) + 1, stored.lastIndexToInspect());
+        inspect(Math.max(readable, floor.index()) + 1);
     }
 
-    private void inspect(long from, long to) {
+    private void inspect(long from) {
+        long to = stored.lastIndexToInspect();
         long slot = from;
         while (slot <= to) {
             try {
@@ -60,6 +61,8 @@ final class Records {
                 there.forEach(this::noteKind);
                 slot = there.isEmpty() ? to + 1 : there.get(there.size() - 1).index() + 1;
             } catch (UncheckedIOException e) {
+                // There may be more damage that the storage has not noticed.
+                to = last;
                 long end = Math.min(to, slot + INSPECTED_SLOTS - 1);
                 for (; slot <= end; slot++) {
                     inspectOne(slot);

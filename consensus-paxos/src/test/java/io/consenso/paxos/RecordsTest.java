@@ -11,6 +11,7 @@ import io.consenso.LogPosition;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.MemoryLog;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,46 @@ class RecordsTest {
         assertThat(records.ballotAt(8)).isEqualTo(Ballot.ZERO);
         assertThat(records.at(4)).contains(entry(4, HIGH, "D"));
         assertThat(records.at(3)).isEmpty();
+    }
+
+    @Test
+    void aStartThatFindsDamageInspectsTheRest() {
+        records(entry(1, LOW, "a"), entry(2, LOW, "b"), entry(3, LOW, "c"));
+        log.damage(1);
+        log.damage(3);
+
+        Records records = new Records(new UnnoticedDamage(log), 0);
+
+        assertThat(records.isFaulty(1)).isTrue();
+        assertThat(records.isFaulty(3)).isTrue();
+    }
+
+    /** A storage that does not know about damage after slot 1. */
+    private record UnnoticedDamage(LogView log) implements LogView {
+        @Override
+        public long lastIndexToInspect() {
+            return 1;
+        }
+
+        @Override
+        public LogPosition floor() {
+            return log.floor();
+        }
+
+        @Override
+        public long lastIndex() {
+            return log.lastIndex();
+        }
+
+        @Override
+        public OptionalLong epochAt(long index) {
+            return log.epochAt(index);
+        }
+
+        @Override
+        public List<Entry> entries(long from, long toExclusive, long bytesMax) {
+            return log.entries(from, toExclusive, bytesMax);
+        }
     }
 
     @Test

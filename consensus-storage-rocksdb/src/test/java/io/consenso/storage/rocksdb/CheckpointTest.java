@@ -108,7 +108,6 @@ final class CheckpointTest {
         }
     }
 
-    /** Each start repeats a record. Its copies get to all places of the files. */
     @Test
     void findsAChangeOfTheMembersThatWasMovedToRocksDb() throws IOException {
         try (RocksStorage storage = RocksStorage.open(root, SELF, CrashImage.SMALL)) {
@@ -123,6 +122,7 @@ final class CheckpointTest {
         }
     }
 
+    /** Each start repeats a record. Its copies get to all places of the files. */
     @Test
     void keepsWhatIsNeededOverManyShortRuns() throws IOException {
         Random random = new Random(Long.getLong("consenso.seed", 1));
