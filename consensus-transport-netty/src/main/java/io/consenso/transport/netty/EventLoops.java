@@ -45,7 +45,7 @@ record EventLoops(
         try {
             return WithNio.start(threads, polling, factory);
         } catch (LinkageError e) {
-            return WithNetty41.start(threads, polling, factory);
+            return WithNetty41.start(threads, factory);
         }
     }
 
@@ -72,7 +72,7 @@ record EventLoops(
         static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
             return new EventLoops(
                     new LendingEventLoop.Group(
-                            threads, factory, EpollIoHandler.newFactory(0, Polling.factory(polling))),
+                            threads, polling, factory, select -> EpollIoHandler.newFactory(0, select)),
                     EpollSocketChannel.class,
                     EpollServerSocketChannel.class);
         }
@@ -83,20 +83,20 @@ record EventLoops(
             return new EventLoops(
                     new LendingEventLoop.Group(
                             threads,
+                            polling,
                             factory,
-                            NioIoHandler.newFactory(SelectorProvider.provider(), Polling.factory(polling))),
+                            select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
                     NioSocketChannel.class,
                     NioServerSocketChannel.class);
         }
     }
 
+    /** Does not poll, because Netty 4.1 takes many empty passes for a defect of the selector. */
     private static final class WithNetty41 {
         @SuppressWarnings("deprecation") // the only way in 4.1
-        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
+        static EventLoops start(int threads, ThreadFactory factory) {
             return new EventLoops(
-                    new NioEventLoopGroup(threads, factory, SelectorProvider.provider(), Polling.factory(polling)),
-                    NioSocketChannel.class,
-                    NioServerSocketChannel.class);
+                    new NioEventLoopGroup(threads, factory), NioSocketChannel.class, NioServerSocketChannel.class);
         }
     }
 }

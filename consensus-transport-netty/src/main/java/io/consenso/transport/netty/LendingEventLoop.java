@@ -6,11 +6,13 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,14 +62,27 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
 
     /** A group of such event loops. */
     static final class Group extends MultiThreadIoEventLoopGroup {
-        Group(int count, ThreadFactory factory, IoHandlerFactory io) {
-            super(count, factory, io);
+        /** @param polling how long each event loop polls before it sleeps */
+        Group(
+                int count,
+                Duration polling,
+                ThreadFactory factory,
+                Function<SelectStrategyFactory, IoHandlerFactory> io) {
+            super(
+                    count,
+                    factory,
+                    loop -> io.apply(() -> ((LendingEventLoop) loop).newPolling(polling))
+                            .newHandler(loop));
         }
 
         @Override
         protected IoEventLoop newChild(Executor threads, IoHandlerFactory io, Object... unused) {
             return new LendingEventLoop(this, threads, io);
         }
+    }
+
+    private Polling newPolling(Duration max) {
+        return new Polling(max.toNanos(), System::nanoTime, this::hasTasks);
     }
 
     @Override

@@ -232,7 +232,8 @@ public final class NettyOptions {
         /**
          * Sets how long an event loop thread polls its sockets before it sleeps, at most 1 ms. This shortens latencies.
          * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave. Set
-         * zero if the process has a quota of processor time. Default: 200 microseconds, and zero for a client.
+         * zero if the process has a quota of processor time. It has no effect with Netty 4.1. Default: 200
+         * microseconds, and zero for a client.
          */
         public Builder polling(Duration max) {
             polling = max;

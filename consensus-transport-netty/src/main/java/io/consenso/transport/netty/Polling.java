@@ -3,9 +3,9 @@
 package io.consenso.transport.netty;
 
 import io.netty.channel.SelectStrategy;
-import io.netty.channel.SelectStrategyFactory;
 import io.netty.util.IntSupplier;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,19 +26,20 @@ final class Polling implements SelectStrategy {
 
     private final long nanosMax;
     private final LongSupplier clock;
+    private final BooleanSupplier hasNewTasks;
     private boolean isPolling;
     private long sinceNanos;
     private long pausedUntilNanos;
 
-    /** @param nanosMax how long to poll before each sleep */
-    Polling(long nanosMax, LongSupplier clock) {
+    /**
+     * @param nanosMax how long to poll before each sleep
+     * @param hasNewTasks whether tasks wait for the event loop
+     */
+    Polling(long nanosMax, LongSupplier clock, BooleanSupplier hasNewTasks) {
         this.nanosMax = nanosMax;
         this.clock = clock;
+        this.hasNewTasks = hasNewTasks;
         pausedUntilNanos = clock.getAsLong() - SKIPPED_PAUSE_NANOS;
-    }
-
-    static SelectStrategyFactory factory(Duration max) {
-        return () -> new Polling(max.toNanos(), System::nanoTime);
     }
 
     @Override
@@ -61,18 +62,32 @@ final class Polling implements SelectStrategy {
         if (!isPolling) {
             sinceNanos = now;
         }
-        long pauseNanos = pausedUntilNanos - now;
-        if (now - sinceNanos >= nanosMax || pauseNanos > 0) {
-            isPolling = false;
-            long lostNanos = Math.min(now - sinceNanos, LOSS_NANOS_MAX);
-            pausedUntilNanos = now + Math.max(pauseNanos, -SKIPPED_PAUSE_NANOS) + PAUSE_FACTOR * lostNanos;
+        if (now - sinceNanos >= nanosMax || now - pausedUntilNanos < 0) {
+            endWithLoss(now);
             return SELECT;
         }
         int ready = readySockets.get();
-        isPolling = ready == 0;
-        if (isPolling) {
-            Thread.yield();
+        isPolling = false;
+        if (ready == 0) {
+            yieldProcessor(now);
         }
         return ready;
+    }
+
+    private void yieldProcessor(long beforeNanos) {
+        Thread.yield();
+        long now = clock.getAsLong();
+        if (now - beforeNanos >= nanosMax) {
+            endWithLoss(now);
+        } else {
+            // The event loop runs new tasks before it calls this object again.
+            isPolling = !hasNewTasks.getAsBoolean();
+        }
+    }
+
+    private void endWithLoss(long nowNanos) {
+        isPolling = false;
+        long leftNanos = Math.max(pausedUntilNanos - nowNanos, -SKIPPED_PAUSE_NANOS);
+        pausedUntilNanos = nowNanos + leftNanos + PAUSE_FACTOR * Math.min(nowNanos - sinceNanos, LOSS_NANOS_MAX);
     }
 }

@@ -15,10 +15,37 @@ class PollingTest {
     /** The clock overflows during each test. */
     private long now = Long.MAX_VALUE - MILLIS;
 
-    private Polling polling = new Polling(200 * MICROS, () -> now);
+    private boolean isYielding;
+    private boolean hasNewTasks;
+    private Polling polling = new Polling(200 * MICROS, this::now, () -> hasNewTasks);
     private long pollNanos = 10 * MICROS;
     private long polledNanos;
     private int sleeps;
+
+    /** Time passes after each empty poll, when the thread yields. */
+    private long now() {
+        if (isYielding) {
+            isYielding = false;
+            now += pollNanos;
+            polledNanos += pollNanos;
+        }
+        return now;
+    }
+
+    /** Runs one pass of an event loop with a frame that arrives at this time. */
+    private int pass(long arrival) throws Exception {
+        int result = polling.calculateStrategy(
+                () -> {
+                    isYielding = now - arrival < 0;
+                    return isYielding ? 0 : 1;
+                },
+                false);
+        if (result == SelectStrategy.SELECT) {
+            sleeps++;
+            now += Math.max(0, arrival - now);
+        }
+        return result;
+    }
 
     /** Lets frames arrive. Each one arrives this time after the thread has handled the one before. */
     private void receive(int frames, long gapNanos) throws Exception {
@@ -26,15 +53,31 @@ class PollingTest {
             long arrival = now + gapNanos;
             int result = 0;
             while (result == 0) {
-                result = polling.calculateStrategy(() -> now - arrival >= 0 ? 1 : 0, false);
-                now += result == 0 ? pollNanos : 0;
-                polledNanos += result == 0 ? pollNanos : 0;
-            }
-            if (result == SelectStrategy.SELECT) {
-                sleeps++;
-                now += Math.max(0, arrival - now);
+                result = pass(arrival);
             }
         }
+    }
+
+    @Test
+    void aThreadWithFrequentTasksDoesNotSleep() throws Exception {
+        for (int i = 0; i < 10_000; i++) {
+            hasNewTasks = i % 5 == 0;
+            pass(now + MILLIS);
+        }
+
+        assertThat(sleeps).isZero();
+    }
+
+    @Test
+    void aLostProcessorCountsAlsoIfTasksFollow() throws Exception {
+        pollNanos = 3 * MILLIS;
+        long start = now;
+        for (int i = 0; i < 100_000; i++) {
+            pass(now + 100 * MICROS);
+            polling.calculateStrategy(() -> 0, true);
+        }
+
+        assertThat((double) polledNanos / (now - start)).isLessThan(0.06);
     }
 
     @Test
@@ -82,7 +125,7 @@ class PollingTest {
 
     @Test
     void zeroNeverPolls() throws Exception {
-        polling = new Polling(0, () -> now);
+        polling = new Polling(0, this::now, () -> false);
         receive(100, MICROS);
 
         assertThat(sleeps).isEqualTo(100);
@@ -91,7 +134,7 @@ class PollingTest {
 
     @Test
     void aThreadWithTasksNeverSleeps() throws Exception {
-        polling = new Polling(0, () -> now);
+        polling = new Polling(0, this::now, () -> false);
 
         assertThat(polling.calculateStrategy(() -> 0, true)).isZero();
         assertThat(polling.calculateStrategy(() -> 3, true)).isEqualTo(3);
