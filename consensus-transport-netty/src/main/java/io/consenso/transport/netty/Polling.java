@@ -74,6 +74,7 @@ final class Polling implements SelectStrategy {
         return ready;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // correctness does not depend on the yield
     private void yieldProcessor(long beforeNanos) {
         Thread.yield();
         long now = clock.getAsLong();
