@@ -70,9 +70,10 @@ final class Recovery {
     }
 
     /** Reads the log after the snapshot, as far as it can contain changes of the members. */
-    private static void findMemberships(Node node, long last) {
+    private static void findMemberships(Node node, long lastToInspect) {
+        long last = Math.min(lastToInspect, node.log().lastIndex());
         long next = node.commitIndex() + 1;
-        while (next <= Math.min(last, node.log().lastIndex())) {
+        while (next <= last) {
             List<Entry> entries = node.log().entriesFrom(next, READ_BYTES_MAX);
             entries.forEach(node.memberships()::appended);
             next += entries.size();
