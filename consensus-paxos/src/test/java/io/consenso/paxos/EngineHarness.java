@@ -3,7 +3,6 @@
 package io.consenso.paxos;
 
 import io.consenso.Bytes;
-import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -12,7 +11,6 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
-import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.MemoryLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,20 +94,9 @@ final class EngineHarness {
         return this;
     }
 
-    private final class RottenLog implements LogView {
-        @Override
-        public LogPosition floor() {
-            return log.floor();
-        }
-
-        @Override
-        public long lastIndex() {
-            return log.lastIndex();
-        }
-
-        @Override
-        public OptionalLong epochAt(long index) {
-            return log.epochAt(index);
+    private final class RottenLog extends ForwardingLog {
+        RottenLog() {
+            super(log);
         }
 
         @Override

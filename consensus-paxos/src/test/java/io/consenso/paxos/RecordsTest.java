@@ -64,30 +64,14 @@ class RecordsTest {
     }
 
     /** A storage that does not know about damage after slot 1. */
-    private record UnnoticedDamage(LogView log) implements LogView {
+    private static final class UnnoticedDamage extends ForwardingLog {
+        UnnoticedDamage(LogView log) {
+            super(log);
+        }
+
         @Override
         public long lastIndexToInspect() {
             return 1;
-        }
-
-        @Override
-        public LogPosition floor() {
-            return log.floor();
-        }
-
-        @Override
-        public long lastIndex() {
-            return log.lastIndex();
-        }
-
-        @Override
-        public OptionalLong epochAt(long index) {
-            return log.epochAt(index);
-        }
-
-        @Override
-        public List<Entry> entries(long from, long toExclusive, long bytesMax) {
-            return log.entries(from, toExclusive, bytesMax);
         }
     }
 
