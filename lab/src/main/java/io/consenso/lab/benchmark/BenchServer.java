@@ -41,6 +41,7 @@ final class BenchServer {
     private static final byte WRITE = 0;
     private static final byte READ = 1;
     private static final byte STATUS = 2;
+    private static final int REPLY_BYTES = 21;
 
     private BenchServer() {}
 
@@ -159,9 +160,9 @@ final class BenchServer {
 
         private void flush(ChannelHandlerContext context) {
             scheduled.set(false);
-            ByteBuf out = context.alloc().ioBuffer();
+            ByteBuf out = context.alloc().ioBuffer(REPLY_BYTES * replies.size());
             for (Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
-                out.writeInt(17)
+                out.writeInt(REPLY_BYTES - Integer.BYTES)
                         .writeLong(reply.id())
                         .writeBoolean(reply.flag())
                         .writeLong(reply.count());

@@ -51,8 +51,8 @@ public final class Benchmark {
                 measure(round, system);
                 new Report(out, plan.toString(), results, systems).write(failures);
             }
-            // The speed of the machine changes, so no system is always the first.
-            Collections.rotate(order, -1);
+            // The speed of the machine changes with time, and may depend on the system that ran before.
+            Collections.shuffle(order);
         }
         System.out.println("report: " + out.resolve("report.md"));
         return failures.isEmpty();
