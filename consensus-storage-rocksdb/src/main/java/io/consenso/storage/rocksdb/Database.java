@@ -36,7 +36,7 @@ final class Database implements AutoCloseable {
     private static final long MIB = 1L << 20;
 
     static {
-        RocksDB.loadLibrary();
+        NativeLibrary.load();
     }
 
     private final ReentrantReadWriteLock lifecycle = new ReentrantReadWriteLock();

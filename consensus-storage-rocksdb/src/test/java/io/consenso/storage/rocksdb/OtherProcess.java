@@ -11,8 +11,13 @@ final class OtherProcess {
     private OtherProcess() {}
 
     static Process start(String what, Path directory) throws IOException {
+        return start(what, directory, Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    static Process start(String what, Path directory, Path temporary) throws IOException {
         return new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
+                        "-Djava.io.tmpdir=" + temporary,
                         "-cp",
                         System.getProperty("java.class.path"),
                         OtherProcess.class.getName(),
