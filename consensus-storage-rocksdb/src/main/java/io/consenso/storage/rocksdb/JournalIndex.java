@@ -2,61 +2,155 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import java.util.Collection;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries of a group that are in the journal. One thread at a time may change it; others may read meanwhile.
+ * Finds the entries of a group that are in the journal. Thread-safe.
+ *
+ * <p>With many groups, most runs have a single entry, and the journal contains a million of them. So the runs are kept
+ * in arrays, with 28 bytes each. They do not overlap, and are sorted by their first index.
  */
 final class JournalIndex {
-    /** Runs that do not overlap, by their first index. */
-    private final ConcurrentSkipListMap<Long, JournalRun> runs = new ConcurrentSkipListMap<>();
+    /** A run has three fields: its first index, its offset, and its sizes. */
+    private static final int FIELDS = 3;
+
+    private static final long[] NO_FIELDS = {};
+    private static final Segment[] NO_SEGMENTS = {};
+
+    private long[] fields = NO_FIELDS;
+    private Segment[] segments = NO_SEGMENTS;
+    private int size;
 
     /** Returns the run that contains this index, or null if the entry is not in the journal. */
-    @Nullable
-    JournalRun at(long index) {
-        Map.Entry<Long, JournalRun> found = runs.floorEntry(index);
-        return found != null && found.getValue().last() >= index ? found.getValue() : null;
+    synchronized @Nullable JournalRun at(long index) {
+        int position = countUpTo(index) - 1;
+        return position >= 0 && last(position) >= index ? get(position) : null;
     }
 
-    /** Returns all runs in ascending order. */
-    Collection<JournalRun> runs() {
-        return runs.values();
+    /** Returns the runs in these segments, in ascending order. */
+    synchronized List<JournalRun> runsIn(Set<Segment> wanted) {
+        List<JournalRun> runs = new ArrayList<>();
+        for (int position = 0; position < size; position++) {
+            if (wanted.contains(segments[position])) {
+                runs.add(get(position));
+            }
+        }
+        return runs;
+    }
+
+    /** Adds the segments that contain runs to the set. */
+    synchronized void addSegmentsTo(Set<Segment> used) {
+        used.addAll(Arrays.asList(segments).subList(0, size));
     }
 
     /** Adds entries. They replace existing ones with the same indexes. */
-    void put(JournalRun run) {
+    synchronized void put(JournalRun run) {
         remove(run.first(), run.last());
-        runs.put(run.first(), run);
+        insert(countUpTo(run.first()), run);
     }
 
     /** Removes the entries between the two indexes, both inclusive. */
-    void remove(long from, long to) {
-        Map.Entry<Long, JournalRun> first = runs.firstEntry();
-        if (first == null || first.getKey() > to || runs.lastEntry().getValue().last() < from) {
+    synchronized void remove(long from, long to) {
+        if (size == 0 || first(0) > to || last(size - 1) < from) {
             return;
         }
-        split(from);
-        if (to < Long.MAX_VALUE) {
-            split(to + 1);
-        }
-        runs.subMap(from, true, to, true).clear();
-    }
-
-    /** Makes sure that no run contains both this index and the one before it. */
-    private void split(long index) {
-        JournalRun run = at(index);
-        if (run != null && run.first() < index) {
-            runs.put(index, run.between(index, run.last()));
-            runs.put(run.first(), run.between(run.first(), index - 1));
-        }
+        splitAfter(from - 1);
+        splitAfter(to);
+        int start = countUpTo(from - 1);
+        int end = countUpTo(to);
+        move(end, start, size - end);
+        shorten(size - (end - start));
     }
 
     /** Removes all entries in these segments. */
-    void removeAll(Set<Segment> segments) {
-        runs.values().removeIf(run -> segments.contains(run.segment()));
+    synchronized void removeAll(Set<Segment> leaving) {
+        int kept = 0;
+        for (int position = 0; position < size; position++) {
+            if (!leaving.contains(segments[position])) {
+                move(position, kept++, 1);
+            }
+        }
+        shorten(kept);
+    }
+
+    /** Makes sure that no run contains both this index and the next one. */
+    private void splitAfter(long index) {
+        JournalRun run = at(index);
+        if (run != null && run.last() > index) {
+            int position = countUpTo(index);
+            insert(position, run.between(index + 1, run.last()));
+            set(position - 1, run.between(run.first(), index));
+        }
+    }
+
+    /** Returns the number of runs that begin at this index or before it. */
+    private int countUpTo(long index) {
+        // Most calls are for the end of the log.
+        int low = size > 0 && first(size - 1) <= index ? size : 0;
+        int high = size;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (first(middle) <= index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private void insert(int position, JournalRun run) {
+        if (size == segments.length) {
+            resize(size + 1);
+        }
+        move(position, position + 1, size - position);
+        set(position, run);
+        size++;
+    }
+
+    private void move(int from, int to, int count) {
+        System.arraycopy(fields, from * FIELDS, fields, to * FIELDS, count * FIELDS);
+        System.arraycopy(segments, from, segments, to, count);
+    }
+
+    private void shorten(int newSize) {
+        size = newSize;
+        if (size < segments.length / 2) {
+            resize(size);
+        }
+    }
+
+    /** Changes nothing if there is no memory. */
+    private void resize(int needed) {
+        int capacity = needed + needed / 4;
+        long[] newFields = Arrays.copyOf(fields, capacity * FIELDS);
+        segments = Arrays.copyOf(segments, capacity);
+        fields = newFields;
+    }
+
+    private long first(int position) {
+        return fields[position * FIELDS];
+    }
+
+    private long last(int position) {
+        return first(position) + (char) fields[position * FIELDS + 2];
+    }
+
+    private JournalRun get(int position) {
+        long at = fields[position * FIELDS + 1];
+        long sizes = fields[position * FIELDS + 2];
+        return new JournalRun(
+                first(position), last(position), segments[position], at, (int) (sizes >>> 32), (char) (sizes >>> 16));
+    }
+
+    private void set(int position, JournalRun run) {
+        fields[position * FIELDS] = run.first();
+        fields[position * FIELDS + 1] = run.at();
+        fields[position * FIELDS + 2] = (long) run.bytes() << 32 | run.skipped() << 16 | (run.last() - run.first());
+        segments[position] = run.segment();
     }
 }

@@ -21,6 +21,15 @@ record JournalRun(long first, long last, Segment segment, long at, int bytes, lo
     /** The index (8 bytes) and the length (4) before each {@link EntryRecord}. */
     static final int PREFIX = Long.BYTES + Integer.BYTES;
 
+    /** {@link JournalIndex} has 16 bits for numbers of entries. */
+    static final int ENTRIES_MAX = 1 << 16;
+
+    JournalRun {
+        if (skipped + last - first >= ENTRIES_MAX) {
+            throw new IllegalArgumentException("a run has too many entries: " + (first - skipped) + " to " + last);
+        }
+    }
+
     /** Returns the part of this run between the two indexes, both inclusive. */
     JournalRun between(long from, long to) {
         return new JournalRun(from, to, segment, at, bytes, skipped + from - first);

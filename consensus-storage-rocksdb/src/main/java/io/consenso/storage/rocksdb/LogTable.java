@@ -112,7 +112,7 @@ final class LogTable {
         }
         Set<Segment> segments = new HashSet<>();
         for (RocksLog log : all) {
-            log.journal().runs().forEach(run -> segments.add(run.segment()));
+            log.journal().addSegmentsTo(segments);
         }
         return segments;
     }

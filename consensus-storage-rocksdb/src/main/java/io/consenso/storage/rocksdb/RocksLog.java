@@ -31,8 +31,10 @@ final class RocksLog implements Log {
     private LogState staged = LogState.EMPTY;
     private volatile LogState state = LogState.EMPTY;
 
-    /** No entry above this index changes the members. After a read has failed, {@link Long#MAX_VALUE}. */
-    private volatile long inspectTo;
+    /** No entry above this index changes the members. */
+    private volatile long lastMembership;
+
+    private volatile boolean hasFailedRead;
 
     /** @param changing the monitor that is held during each change */
     RocksLog(String group, int number, Database database, Object changing) {
@@ -64,7 +66,7 @@ final class RocksLog implements Log {
     /** Notes the kind of an entry that was checked or written. */
     void note(Entry entry) {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
-            inspectTo = Math.max(inspectTo, entry.index());
+            lastMembership = Math.max(lastMembership, entry.index());
         }
     }
 
@@ -87,13 +89,7 @@ final class RocksLog implements Log {
 
     /** Returns what a checkpoint must write to RocksDB, if anything, so that it can release these segments. */
     Optional<LogMove> move(Set<Segment> segments) {
-        List<JournalRun> runs = new ArrayList<>();
-        for (JournalRun run : journal.runs()) {
-            if (segments.contains(run.segment())) {
-                runs.add(run);
-            }
-        }
-        return stored.move(group, number, state, runs);
+        return stored.move(group, number, state, journal.runsIn(segments));
     }
 
     /** Reports that the checkpoint is on disk. */
@@ -118,7 +114,7 @@ final class RocksLog implements Log {
 
     @Override
     public long lastIndexToInspect() {
-        return Math.min(inspectTo, lastIndex());
+        return hasFailedRead ? lastIndex() : Math.min(lastMembership, lastIndex());
     }
 
     @Override
@@ -145,9 +141,7 @@ final class RocksLog implements Log {
                 }
             }
         } catch (IOException e) {
-            synchronized (changing) {
-                inspectTo = Long.MAX_VALUE;
-            }
+            hasFailedRead = true;
             throw new UncheckedIOException("group '" + group + "', entries from " + from + ": " + e.getMessage(), e);
         }
     }
