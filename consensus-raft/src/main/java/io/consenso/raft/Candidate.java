@@ -28,6 +28,8 @@ final class Candidate extends RaftRole {
     private long deadline;
     private boolean isRefused;
     private boolean isSuccessor;
+    private boolean isEarly;
+    private boolean hasWithdrawn;
 
     private Candidate(Node node, boolean isPreVote, int electionsLost, long timeoutNanos) {
         super(node);
@@ -39,9 +41,13 @@ final class Candidate extends RaftRole {
     /**
      * Sends a pre-vote request to every other voter. A pre-vote changes no durable state, so it is repeated after a
      * short timeout. A voter that refused the first request because of the old leader can grant a later one.
+     *
+     * @param isEarly whether the connection to the leader has closed, so that all followers start at about this time
      */
-    static Candidate preVote(Node node) {
-        return preVote(node, 0);
+    static Candidate preVote(Node node, boolean isEarly) {
+        Candidate candidate = preVote(node, 0);
+        candidate.isEarly = isEarly;
+        return candidate;
     }
 
     /** Starts again with a pre-vote, after a timeout. */
@@ -93,7 +99,7 @@ final class Candidate extends RaftRole {
     }
 
     boolean hasMajority() {
-        return node().quorum().isMajority(granted::contains);
+        return !hasWithdrawn && node().quorum().isMajority(granted::contains);
     }
 
     @Override
@@ -126,6 +132,18 @@ final class Candidate extends RaftRole {
     @Override
     void forgotten(PeerId peer) {
         granted.remove(peer);
+    }
+
+    /**
+     * Lets one of two early candidates withdraw until its next attempt, so that they do not split the votes. Later
+     * attempts never withdraw, because the other candidate may be unable to win.
+     */
+    @Override
+    void grantedPreVote(PeerId to, Message.RequestPreVote request) {
+        LogPosition own = node().log().last();
+        // The parity prevents that the same node takes over all groups of a failed one.
+        boolean isPreferred = (to.compareTo(node().self()) < 0) == (own.index() % 2 == 0);
+        hasWithdrawn |= isEarly && (isPreferred || !request.last().equals(own));
     }
 
     @Override

@@ -26,6 +26,9 @@ final class Follower extends RaftRole {
     private long deadline;
     private long acceptedTo = NOTHING;
 
+    /** Whether a closed connection has shortened the election timeout, and no other candidate has extended it. */
+    private boolean isDeadlineEarly;
+
     Follower(Node node) {
         super(node);
         reads = new ForwardedReads(node.outbox(), node.nextRandom());
@@ -80,6 +83,7 @@ final class Follower extends RaftRole {
     /** Restarts the election timer, for example after this replica has granted a vote (3.4). */
     void restartElectionTimer() {
         deadline = node().now() + timeoutNanos;
+        isDeadlineEarly = false;
     }
 
     /**
@@ -93,6 +97,20 @@ final class Follower extends RaftRole {
             // A new leader could not commit before the end of the lease, and the old one may return until then.
             long usefulAt = node().extendedAt() + node().options().leaseTerms().grantNanos() * 3 / 4;
             deadline = Math.min(deadline, Math.max(node().now(), usefulAt) + node().randomHintDelayNanos());
+            isDeadlineEarly = true;
+        }
+    }
+
+    boolean isDeadlineEarly() {
+        return isDeadlineEarly;
+    }
+
+    /** Gives the other candidate time to win. Only once, because it may be unable to win and ask again and again. */
+    @Override
+    void grantedPreVote(PeerId to, Message.RequestPreVote request) {
+        if (isDeadlineEarly) {
+            isDeadlineEarly = false;
+            deadline = Math.max(deadline, node().now() + node().randomRetryDelayNanos());
         }
     }
 

@@ -201,11 +201,11 @@ final class Node {
     }
 
     /**
-     * Returns a random duration between 1/32 and 1/8 of the election timeout. Every follower should notice within it
+     * Returns a random duration between 1/64 and 1/16 of the election timeout. Every follower should notice within it
      * that the leader's connection has closed.
      */
     long randomHintDelayNanos() {
-        return random.nextLong(electionTimeoutNanos / 32, electionTimeoutNanos / 8 + 1);
+        return random.nextLong(electionTimeoutNanos / 64, electionTimeoutNanos / 16 + 1);
     }
 
     long nextRandom() {

@@ -53,7 +53,8 @@ final class RaftEngine implements Engine<Message> {
             follower.tick();
         }
         if (node.now() >= role.wakeAtNanos()) {
-            become(role instanceof Candidate candidate ? candidate.retry() : Candidate.preVote(node));
+            boolean isEarly = role instanceof Follower follower && follower.isDeadlineEarly();
+            become(role instanceof Candidate candidate ? candidate.retry() : Candidate.preVote(node, isEarly));
             countVotes();
         }
     }

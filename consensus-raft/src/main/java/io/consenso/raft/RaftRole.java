@@ -62,6 +62,9 @@ abstract sealed class RaftRole permits Follower, Candidate, Leader {
 
     void disconnected(PeerId peer) {}
 
+    /** Called after this replica has granted a pre-vote. */
+    void grantedPreVote(PeerId to, Message.RequestPreVote request) {}
+
     void onPreVoteReply(PeerId from, Message.PreVoteReply reply) {}
 
     void onVoteReply(PeerId from, Message.VoteReply reply) {}

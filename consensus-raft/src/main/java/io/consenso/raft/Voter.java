@@ -18,6 +18,9 @@ final class Voter {
     void onRequestPreVote(PeerId from, Message.RequestPreVote request, RaftRole role) {
         boolean granted = !role.hasLiveLeader() && isUpToDate(request.last());
         node.send(from, new Message.PreVoteReply(node.term(), granted));
+        if (granted) {
+            role.grantedPreVote(from, request);
+        }
     }
 
     /**

@@ -23,6 +23,8 @@ import io.consenso.testkit.engine.EngineCluster;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests elections (dissertation 3.4, 3.6.1, 6.2 and 9.6): gives one engine an input and checks its output. */
 class ElectionTest {
@@ -206,6 +208,52 @@ class ElectionTest {
         cluster.n(3).input(engine -> engine.disconnected(N1));
         cluster.runUntil(() -> !cluster.leaders().isEmpty());
         assertThat(cluster.now() - before).isLessThan(T / 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3", "1, 2"})
+    void oneOfTwoSimultaneousCandidatesWinsTheFirstTermDependingOnTheLastIndex(int commands, int winner) {
+        EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
+        for (int i = 0; i < commands; i++) {
+            cluster.n(1).propose("command");
+            cluster.settle();
+        }
+        long term = cluster.n(1).epoch();
+        cluster.n(1).crash(0);
+        cluster.n(2).input(engine -> engine.disconnected(N1));
+        cluster.n(3).input(engine -> engine.disconnected(N1));
+        cluster.now(cluster.now() + T / 16);
+        cluster.tickDue();
+        cluster.settle();
+        assertThat(cluster.leaders()).containsExactly(cluster.n(winner));
+        assertThat(cluster.n(winner).epoch()).isEqualTo(term + 1);
+    }
+
+    @Test
+    void anEarlyCandidateWithdrawsForALongerLogOnlyInItsFirstAttempt() {
+        EngineHarness harness = new EngineHarness().having(3).start();
+        harness.receive(N3, new Message.Heartbeat(3, 0, 1));
+        harness.engine().disconnected(N3);
+        for (long term : new long[] {3, 4}) {
+            harness.passTime(2 * T).poll();
+            harness.receive(N2, new Message.RequestPreVote(3, at(1, 3)));
+            harness.receive(N3, new Message.PreVoteReply(3, true));
+            assertThat(harness.poll().progress().epoch()).isEqualTo(term);
+        }
+    }
+
+    @Test
+    void aGrantedPreVotePostponesAnEarlyElectionOnlyOnce() {
+        EngineHarness harness = new EngineHarness().having(3).start();
+        harness.receive(N2, new Message.Heartbeat(3, 0, 1));
+        harness.engine().disconnected(N2);
+        long early = harness.poll().wakeAtNanos();
+        harness.receive(N3, new Message.RequestPreVote(3, at(0, 0)));
+        long postponed = harness.poll().wakeAtNanos();
+        assertThat(postponed).isBetween(early + T / 16, early + T / 4);
+
+        harness.passTime(T / 8 - 1).receive(N3, new Message.RequestPreVote(3, at(0, 0)));
+        assertThat(harness.poll().wakeAtNanos()).isEqualTo(postponed);
     }
 
     /** Section 4.1: the candidate may have been added by an entry that this replica lacks. */

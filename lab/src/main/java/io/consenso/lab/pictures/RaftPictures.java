@@ -61,7 +61,7 @@ final class RaftPictures {
             scene.ledBy(1).begin().pass(Duration.ofMillis(1));
             scene.cluster().crash(scene.peer(1));
             PeerId leader = scene.awaitLeader();
-            scene.expect(leader.equals(scene.peer(3)));
+            scene.expect(leader.equals(scene.peer(3)) && scene.sent("RequestPreVote") == 2);
             scene.serve("client", leader, 1).pass(Duration.ofMillis(2));
             return scene.draw("raft-fail-over", "Raft: the leader crashes", HIDDEN);
         });
