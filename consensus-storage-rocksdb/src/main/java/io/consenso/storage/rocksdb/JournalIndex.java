@@ -44,7 +44,11 @@ final class JournalIndex {
 
     /** Adds the segments that contain runs to the set. */
     synchronized void addSegmentsTo(Set<Segment> used) {
-        used.addAll(Arrays.asList(segments).subList(0, size));
+        for (int position = 0; position < size; position++) {
+            if (position == 0 || segments[position] != segments[position - 1]) {
+                used.add(segments[position]);
+            }
+        }
     }
 
     /** Adds entries. They replace existing ones with the same indexes. */

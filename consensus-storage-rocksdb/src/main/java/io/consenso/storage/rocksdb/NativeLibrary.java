@@ -24,8 +24,8 @@ final class NativeLibrary {
         if (System.getenv("ROCKSDB_SHAREDLIB_DIR") == null && RocksDB.rocksdbVersion() == null) {
             try {
                 loadAndDelete();
-            } catch (IOException e) {
-                // For example, Windows cannot delete a loaded library. If it is not loaded, the next call fails too.
+            } catch (IOException | RuntimeException | LinkageError e) {
+                // For example, Windows cannot delete a loaded library. If it is not loaded, RocksDB tries it below.
                 LOG.debug("cannot unpack or delete the native library of RocksDB", e);
             }
         }
