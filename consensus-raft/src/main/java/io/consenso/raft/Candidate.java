@@ -8,6 +8,7 @@ import io.consenso.Role;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 
 /**
@@ -141,9 +142,23 @@ final class Candidate extends RaftRole {
     @Override
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {
         LogPosition own = node().log().last();
-        // The parity prevents that the same node takes over all groups of a failed one.
-        boolean isPreferred = (to.compareTo(node().self()) < 0) == (own.index() % 2 == 0);
-        hasWithdrawn |= isEarly && (isPreferred || !request.last().equals(own));
+        hasWithdrawn |= isEarly && (!request.last().equals(own) || rank(to, own) < rank(node().self(), own));
+    }
+
+    /** Orders candidates with equal logs. It depends on the log, so that not all groups of a node get the same leader. */
+    private static long rank(PeerId candidate, LogPosition last) {
+        return new SplittableRandom((long) candidate.value().hashCode() << 32 ^ last.index()).nextLong();
+    }
+
+    /** Asks the other candidate again. It may have refused before it noticed that the leader is gone. */
+    @Override
+    void refusedPreVote(PeerId to) {
+        if (isEarly) {
+            node().send(
+                            to,
+                            new Message.RequestPreVote(
+                                    node().term(), node().log().last()));
+        }
     }
 
     @Override

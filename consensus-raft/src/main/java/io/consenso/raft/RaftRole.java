@@ -65,6 +65,9 @@ abstract sealed class RaftRole permits Follower, Candidate, Leader {
     /** Called after this replica has granted a pre-vote. */
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {}
 
+    /** Called after this replica has refused a pre-vote. */
+    void refusedPreVote(PeerId to) {}
+
     void onPreVoteReply(PeerId from, Message.PreVoteReply reply) {}
 
     void onVoteReply(PeerId from, Message.VoteReply reply) {}

@@ -20,6 +20,8 @@ final class Voter {
         node.send(from, new Message.PreVoteReply(node.term(), granted));
         if (granted) {
             role.grantedPreVote(from, request);
+        } else {
+            role.refusedPreVote(from);
         }
     }
 

@@ -20,11 +20,11 @@ import io.consenso.Role;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Ready;
 import io.consenso.testkit.engine.EngineCluster;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests elections (dissertation 3.4, 3.6.1, 6.2 and 9.6): gives one engine an input and checks its output. */
 class ElectionTest {
@@ -210,23 +210,45 @@ class ElectionTest {
         assertThat(cluster.now() - before).isLessThan(T / 2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 3", "1, 2"})
-    void oneOfTwoSimultaneousCandidatesWinsTheFirstTermDependingOnTheLastIndex(int commands, int winner) {
-        EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
-        for (int i = 0; i < commands; i++) {
-            cluster.n(1).propose("command");
-            cluster.settle();
+    @Test
+    void oneOfFourSimultaneousCandidatesWinsTheFirstTermDependingOnTheLastIndex() {
+        Set<PeerId> winners = new HashSet<>();
+        for (int commands = 0; commands < 16; commands++) {
+            EngineCluster<Message> cluster = RaftClusters.ledByFirst(5);
+            for (int i = 0; i < commands; i++) {
+                cluster.n(1).propose("command");
+                cluster.settle();
+            }
+            long term = cluster.n(1).epoch();
+            cluster.n(1).crash(0);
+            campaignEarly(cluster, 2, 3, 4, 5);
+            assertThat(cluster.leaders()).singleElement().matches(leader -> leader.epoch() == term + 1);
+            winners.add(cluster.leaders().get(0).id());
         }
-        long term = cluster.n(1).epoch();
+        assertThat(winners).hasSize(4);
+    }
+
+    @Test
+    void aCandidateAsksAgainWhenAFollowerWithAShorterLogNoticesTheClosedConnectionLate() {
+        EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
+        cluster.cut(cluster.n(1), cluster.n(3));
+        cluster.n(1).propose("command");
+        cluster.settle();
         cluster.n(1).crash(0);
-        cluster.n(2).input(engine -> engine.disconnected(N1));
-        cluster.n(3).input(engine -> engine.disconnected(N1));
+        campaignEarly(cluster, 2);
+        assertThat(cluster.leaders()).isEmpty();
+        campaignEarly(cluster, 3);
+        assertThat(cluster.leaders()).containsExactly(cluster.n(2));
+    }
+
+    /** These followers notice that the connection to n1 has closed, and start their pre-votes at the same time. */
+    private static void campaignEarly(EngineCluster<Message> cluster, int... followers) {
+        for (int follower : followers) {
+            cluster.n(follower).input(engine -> engine.disconnected(N1));
+        }
         cluster.now(cluster.now() + T / 16);
         cluster.tickDue();
         cluster.settle();
-        assertThat(cluster.leaders()).containsExactly(cluster.n(winner));
-        assertThat(cluster.n(winner).epoch()).isEqualTo(term + 1);
     }
 
     @Test
