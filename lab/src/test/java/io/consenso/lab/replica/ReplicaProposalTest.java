@@ -483,7 +483,6 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aCommandThatASnapshotJumpedOverAlongWithTheEndOfItsSessionIsNotAppliedAgain() {
         options.sessionTtl(Duration.ofMinutes(1)).trailingEntries(0);
-        int jumped = 0;
         for (long seed = 1; seed <= 20; seed++) {
             PeerId leader = start(3, seed);
             PeerId proposer = others(leader).get(0);
@@ -493,14 +492,16 @@ class ReplicaProposalTest extends ReplicaTest {
             runUntil(() -> texts(leader).contains("once"));
             node(leader).clock().stepWall(Duration.ofHours(1));
             propose(leader, "expires the session");
-            checkpoint(leader);
+            // With Multi-Paxos, the proposer can also learn from the other follower.
+            run(100);
+            others(proposer).forEach(this::checkpoint);
             simulation.network().heal();
             simulation.network().reset(leader, proposer);
             runUntil(answer::isDone);
             if (answer.isCompletedExceptionally()) {
                 assertThat(failureOf(answer)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
             }
-            jumped += hooks(proposer).restores;
+            assertThat(hooks(proposer).restores).as("seed %s", seed).isPositive();
             propose(proposer, "last");
             assertAllAgree();
             assertThat(texts(leader))
@@ -508,7 +509,6 @@ class ReplicaProposalTest extends ReplicaTest {
                     .containsOnlyOnce("once")
                     .doesNotHaveDuplicates();
         }
-        assertThat(jumped).isPositive();
     }
 
     @Test
