@@ -8,7 +8,6 @@ import io.consenso.Role;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 
 /**
@@ -19,6 +18,9 @@ import java.util.function.BiFunction;
 final class Candidate extends RaftRole {
     /** After this many doublings, the pause after a refused vote is as long as an election timeout. */
     private static final int DOUBLINGS_MAX = 3;
+
+    /** The multiplier of Fibonacci hashing. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final boolean isPreVote;
 
@@ -147,7 +149,8 @@ final class Candidate extends RaftRole {
 
     /** Orders candidates with equal logs. It depends on the log, so that not all groups of a node get the same leader. */
     private static long rank(PeerId candidate, LogPosition last) {
-        return new SplittableRandom((long) candidate.value().hashCode() << 32 ^ last.index()).nextLong();
+        long mixed = ((long) candidate.value().hashCode() << 32 ^ last.index()) * GOLDEN_RATIO;
+        return (mixed ^ mixed >>> 32) * GOLDEN_RATIO;
     }
 
     /** Asks the other candidate again. It may have refused before it noticed that the leader is gone. */

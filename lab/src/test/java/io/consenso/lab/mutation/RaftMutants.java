@@ -95,8 +95,8 @@ final class RaftMutants {
                         "election-without-majority",
                         "A leader has the votes of a majority (3.4).",
                         "Candidate",
-                        "return node().quorum().isMajority(granted::contains);",
-                        "return granted.size() >= node().membership().voters().size() / 2;"),
+                        "node().quorum().isMajority(granted::contains);",
+                        "granted.size() >= node().membership().voters().size() / 2;"),
                 mutant(
                         "half-is-a-majority",
                         "Any two majorities share a member, in groups of an even size, too.",
