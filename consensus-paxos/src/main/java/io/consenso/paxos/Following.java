@@ -26,7 +26,7 @@ final class Following extends Phase {
     }
 
     static Following withElectionTimeout(Node node) {
-        return new Following(node, node.randomElectionTimeoutNanos());
+        return new Following(node, node.delays().timeoutNanos());
     }
 
     /**
@@ -75,7 +75,7 @@ final class Following extends Phase {
 
     /** Restarts the election timer. Learners and witnesses have none. */
     void restartElectionTimer() {
-        deadline = node().mayLead() ? node().now() + node().randomElectionTimeoutNanos() : Long.MAX_VALUE;
+        deadline = node().mayLead() ? node().now() + node().delays().timeoutNanos() : Long.MAX_VALUE;
     }
 
     /** Forgets the leader, because this replica has promised a higher ballot. */
@@ -93,7 +93,8 @@ final class Following extends Phase {
     void disconnected(PeerId peer) {
         if (peer.equals(leader) && isLeaderHeard) {
             isLeaderHeard = false;
-            deadline = Math.min(deadline, node().mayLead() ? node().now() + node().randomHintDelayNanos() : deadline);
+            deadline = Math.min(
+                    deadline, node().mayLead() ? node().now() + node().delays().earlyNanos() : deadline);
         }
     }
 

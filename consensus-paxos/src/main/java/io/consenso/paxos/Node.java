@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.engine.parts.ElectionDelays;
 import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -27,6 +28,7 @@ final class Node {
     private final Records records;
     private final Outbox<Message> outbox = new Outbox<>();
     private final long electionTimeoutNanos;
+    private final ElectionDelays delays;
     private final Configurations configurations;
     private final LeaseGrant leaseGrant;
 
@@ -64,6 +66,7 @@ final class Node {
         this.nowNanos = nowNanos;
         configurations = new Configurations(self, isMember, options, membership);
         electionTimeoutNanos = options.electionTimeout().toNanos();
+        delays = new ElectionDelays(electionTimeoutNanos, random);
         leaseGrant = new LeaseGrant(options.leaseTerms(), nowNanos);
     }
 
@@ -236,25 +239,8 @@ final class Node {
         return electionTimeoutNanos;
     }
 
-    /** Returns a random duration between one and two election timeouts. */
-    long randomElectionTimeoutNanos() {
-        return electionTimeoutNanos + random.nextLong(electionTimeoutNanos);
-    }
-
-    /**
-     * Returns a random duration between 1/8 and 1/4 of the election timeout. It is much longer than a round trip, so
-     * two candidates rarely collide, and much shorter than an election timeout.
-     */
-    long randomRetryDelayNanos() {
-        return random.nextLong(electionTimeoutNanos / 8, electionTimeoutNanos / 4 + 1);
-    }
-
-    /**
-     * Returns a random duration between 1/64 and 1/16 of the election timeout. Every follower should notice within it
-     * that the leader's connection has closed.
-     */
-    long randomHintDelayNanos() {
-        return random.nextLong(electionTimeoutNanos / 64, electionTimeoutNanos / 16 + 1);
+    ElectionDelays delays() {
+        return delays;
     }
 
     long nextRandom() {

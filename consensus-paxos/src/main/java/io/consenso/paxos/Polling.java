@@ -29,7 +29,7 @@ final class Polling extends Phase {
         super(node);
         this.doublings = doublings;
         attempt = node.nextRandom();
-        deadline = node.now() + (node.randomRetryDelayNanos() << doublings);
+        deadline = node.now() + (node.delays().retryNanos() << doublings);
         granted.add(node.self());
         for (PeerId voter : node.otherVoters()) {
             node.send(voter, new Message.Poll(node.promised(), attempt));

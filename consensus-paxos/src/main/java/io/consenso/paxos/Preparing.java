@@ -41,7 +41,7 @@ final class Preparing extends Phase {
         promises = new Promises(node.newBallot(), node.chosen() + 1);
         node.promise(promises.ballot());
         startedAt = node.now();
-        timeoutNanos = node.randomElectionTimeoutNanos();
+        timeoutNanos = node.delays().timeoutNanos();
         prepare();
     }
 

@@ -182,7 +182,7 @@ final class Proposer {
                 && leading.successor().isEmpty()
                 && leading.isHeardWithin(node.electionTimeoutNanos())
                 && node.now() >= raiseAt) {
-            raiseAt = node.now() + node.randomElectionTimeoutNanos() + retryDelayNanos();
+            raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos();
             become(new Preparing(node, learner));
         } else {
             become(Following.withTimeout(node, retryDelayNanos()));
@@ -192,7 +192,7 @@ final class Proposer {
     /** Returns a random delay before the next attempt. It doubles with every duel lost in a row. */
     private long retryDelayNanos() {
         duelsLost = Math.min(duelsLost + 1, DOUBLINGS_MAX);
-        return node.randomRetryDelayNanos() << (duelsLost - 1);
+        return node.delays().retryNanos() << (duelsLost - 1);
     }
 
     /**
@@ -214,7 +214,7 @@ final class Proposer {
      */
     void beforeSnapshotInstall() {
         if (phase.role() == Role.LEADER) {
-            become(Following.withTimeout(node, node.randomRetryDelayNanos()));
+            become(Following.withTimeout(node, node.delays().retryNanos()));
         }
     }
 }

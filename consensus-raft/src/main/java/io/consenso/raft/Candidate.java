@@ -59,12 +59,16 @@ final class Candidate extends RaftRole {
     }
 
     private static Candidate preVote(Node node, int electionsLost) {
-        Candidate candidate = new Candidate(node, true, electionsLost, node.randomRetryDelayNanos());
+        Candidate candidate =
+                new Candidate(node, true, electionsLost, node.delays().retryNanos());
         candidate.granted.add(node.self());
-        for (PeerId voter : node.quorum().others()) {
-            node.send(voter, new Message.RequestPreVote(node.term(), node.log().last()));
-        }
+        node.quorum().others().forEach(candidate::requestPreVote);
         return candidate;
+    }
+
+    private void requestPreVote(PeerId voter) {
+        Message request = new Message.RequestPreVote(node().term(), node().log().last());
+        node().send(voter, request);
     }
 
     /**
@@ -84,7 +88,8 @@ final class Candidate extends RaftRole {
 
     private static Candidate election(
             Node node, int electionsLost, BiFunction<Long, LogPosition, Message.ElectionRequest> request) {
-        Candidate candidate = new Candidate(node, false, electionsLost, node.randomElectionTimeoutNanos());
+        Candidate candidate =
+                new Candidate(node, false, electionsLost, node.delays().timeoutNanos());
         node.setHardState(node.term() + 1, Optional.of(node.self()));
         for (PeerId voter : node.quorum().others()) {
             node.sendAfterPersist(voter, request.apply(node.term(), node.log().last()));
@@ -157,10 +162,7 @@ final class Candidate extends RaftRole {
     @Override
     void refusedPreVote(PeerId to) {
         if (isEarly) {
-            node().send(
-                            to,
-                            new Message.RequestPreVote(
-                                    node().term(), node().log().last()));
+            requestPreVote(to);
         }
     }
 
@@ -177,7 +179,7 @@ final class Candidate extends RaftRole {
             // message usually arrives before the pause ends. The range of the pause doubles after each lost election,
             // because a vote takes longer than the first range on slow links.
             isRefused = true;
-            long pause = node().randomRetryDelayNanos() << Math.min(electionsLost, DOUBLINGS_MAX);
+            long pause = node().delays().retryNanos() << Math.min(electionsLost, DOUBLINGS_MAX);
             deadline = Math.min(deadline, node().now() + pause);
         }
     }

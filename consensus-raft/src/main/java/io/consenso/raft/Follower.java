@@ -32,7 +32,7 @@ final class Follower extends RaftRole {
     Follower(Node node) {
         super(node);
         reads = new ForwardedReads(node.outbox(), node.nextRandom());
-        timeoutNanos = node.randomElectionTimeoutNanos();
+        timeoutNanos = node.delays().timeoutNanos();
         deadline = node.now() + timeoutNanos;
     }
 
@@ -96,7 +96,8 @@ final class Follower extends RaftRole {
             isLeaderHeard = false;
             // A new leader could not commit before the end of the lease, and the old one may return until then.
             long usefulAt = node().extendedAt() + node().options().leaseTerms().grantNanos() * 3 / 4;
-            deadline = Math.min(deadline, Math.max(node().now(), usefulAt) + node().randomHintDelayNanos());
+            deadline = Math.min(
+                    deadline, Math.max(node().now(), usefulAt) + node().delays().earlyNanos());
             isDeadlineEarly = true;
         }
     }
@@ -110,7 +111,7 @@ final class Follower extends RaftRole {
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {
         if (isDeadlineEarly) {
             isDeadlineEarly = false;
-            deadline = Math.max(deadline, node().now() + node().randomRetryDelayNanos());
+            deadline = Math.max(deadline, node().now() + node().delays().retryNanos());
         }
     }
 

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.parts.ElectionDelays;
 import io.consenso.engine.parts.Outbox;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -25,6 +26,7 @@ final class Node {
     private final RaftLog log;
     private final Outbox<Message> outbox = new Outbox<>();
     private final long electionTimeoutNanos;
+    private final ElectionDelays delays;
 
     private final Memberships memberships;
     private Optional<SnapshotMeta> snapshot;
@@ -57,6 +59,7 @@ final class Node {
         this.nowNanos = nowNanos;
         commitIndex = snapshot.map(SnapshotMeta::index).orElse(0L);
         electionTimeoutNanos = options.electionTimeout().toNanos();
+        delays = new ElectionDelays(electionTimeoutNanos, random);
         extendedAt = nowNanos;
     }
 
@@ -187,25 +190,8 @@ final class Node {
         return electionTimeoutNanos;
     }
 
-    /** Returns a random duration between one and two election timeouts (3.4). */
-    long randomElectionTimeoutNanos() {
-        return electionTimeoutNanos + random.nextLong(electionTimeoutNanos);
-    }
-
-    /**
-     * Returns a random duration between 1/8 and 1/4 of the election timeout. It is much longer than a round trip, so
-     * two candidates rarely collide, and much shorter than an election timeout.
-     */
-    long randomRetryDelayNanos() {
-        return random.nextLong(electionTimeoutNanos / 8, electionTimeoutNanos / 4 + 1);
-    }
-
-    /**
-     * Returns a random duration between 1/64 and 1/16 of the election timeout. Every follower should notice within it
-     * that the leader's connection has closed.
-     */
-    long randomHintDelayNanos() {
-        return random.nextLong(electionTimeoutNanos / 64, electionTimeoutNanos / 16 + 1);
+    ElectionDelays delays() {
+        return delays;
     }
 
     long nextRandom() {

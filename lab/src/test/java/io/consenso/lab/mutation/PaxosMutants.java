@@ -51,7 +51,7 @@ final class PaxosMutants {
                         "ballot-raised-without-phase-one",
                         "Every ballot needs its own phase 1.",
                         "Proposer",
-                        "raiseAt = node.now() + node.randomElectionTimeoutNanos() + retryDelayNanos(); become(new Preparing(node, learner));",
+                        "raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos(); become(new Preparing(node, learner));",
                         """
                         Promises raised = new Promises(node.newBallot(), node.chosen() + 1);
                         node.promise(raised.ballot());
@@ -678,8 +678,8 @@ final class PaxosMutants {
                         "duel-without-back-off",
                         "A replica that repeatedly loses duels waits longer each time.",
                         "Proposer",
-                        "return node.randomRetryDelayNanos() << (duelsLost - 1);",
-                        "return node.randomRetryDelayNanos();",
+                        "return node.delays().retryNanos() << (duelsLost - 1);",
+                        "return node.delays().retryNanos();",
                         "PhaseTwoScenarioTest#p22_aCandidateWaitsLongerAfterEachRefusal"),
                 mutant(
                         "round-seen-forgotten",

@@ -327,9 +327,9 @@ final class RaftMutants {
                         "own-vote-counted-before-durable",
                         "A candidate's vote for itself counts when it is on disk (10.2.1).",
                         "Candidate",
-                        "Candidate candidate = new Candidate(node, false, electionsLost, node.randomElectionTimeoutNanos());",
+                        "Candidate candidate = new Candidate(node, false, electionsLost, node.delays().timeoutNanos());",
                         """
-                        Candidate candidate = new Candidate(node, false, electionsLost, node.randomElectionTimeoutNanos());
+                        Candidate candidate = new Candidate(node, false, electionsLost, node.delays().timeoutNanos());
                         candidate.granted.add(node.self());
                         """,
                         "RareScenarioTest#aCandidatesOwnVoteCountsOnlyWhenItIsDurable"),
