@@ -5,7 +5,6 @@ package io.consenso.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -21,8 +20,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests whole replicas on whose disk a vote for an acknowledged command becomes unreadable. */
@@ -50,27 +47,7 @@ class DamagedVoteTest {
         @Override
         public Log log(String group) {
             Log log = super.log(group);
-            return new Log() {
-                @Override
-                public Optional<Bytes> hardState() {
-                    return log.hardState();
-                }
-
-                @Override
-                public LogPosition floor() {
-                    return log.floor();
-                }
-
-                @Override
-                public long lastIndex() {
-                    return log.lastIndex();
-                }
-
-                @Override
-                public OptionalLong epochAt(long index) {
-                    return log.epochAt(index);
-                }
-
+            return new ForwardingLog(log) {
                 @Override
                 public List<Entry> entries(long from, long toExclusive, long bytesMax) {
                     List<Entry> there = log.entries(from, toExclusive, bytesMax);

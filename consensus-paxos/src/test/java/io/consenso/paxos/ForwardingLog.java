@@ -2,18 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.spi.Entry;
-import io.consenso.spi.LogView;
+import io.consenso.spi.Log;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Reads another log. A test overrides the method that it wants to change. */
-class ForwardingLog implements LogView {
-    private final LogView log;
+class ForwardingLog implements Log {
+    private final Log log;
 
-    ForwardingLog(LogView log) {
+    ForwardingLog(Log log) {
         this.log = log;
+    }
+
+    @Override
+    public Optional<Bytes> hardState() {
+        return log.hardState();
     }
 
     @Override

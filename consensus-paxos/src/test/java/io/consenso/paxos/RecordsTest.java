@@ -11,7 +11,6 @@ import io.consenso.LogPosition;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
-import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.MemoryLog;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +64,7 @@ class RecordsTest {
 
     /** A storage that does not know about damage after slot 1. */
     private static final class UnnoticedDamage extends ForwardingLog {
-        UnnoticedDamage(LogView log) {
+        UnnoticedDamage(Log log) {
             super(log);
         }
 
