@@ -15,8 +15,15 @@ import org.jspecify.annotations.Nullable;
  * in arrays, with 28 bytes each. They do not overlap, and are sorted by their first index.
  */
 final class JournalIndex {
-    /** A run has three fields: its first index, its offset, and its sizes. */
+    private static final int FIRST = 0;
+    private static final int OFFSET = 1;
+
+    /** Contains the bytes (32 bits), the skipped entries (16) and the entries after the first one (16). */
+    private static final int SIZES = 2;
+
     private static final int FIELDS = 3;
+    private static final int COUNT_BITS = Integer.numberOfTrailingZeros(JournalRun.ENTRIES_MAX);
+    private static final long COUNT_MASK = JournalRun.ENTRIES_MAX - 1;
 
     private static final long[] NO_FIELDS = {};
     private static final Segment[] NO_SEGMENTS = {};
@@ -137,24 +144,26 @@ final class JournalIndex {
     }
 
     private long first(int position) {
-        return fields[position * FIELDS];
+        return fields[position * FIELDS + FIRST];
     }
 
     private long last(int position) {
-        return first(position) + (char) fields[position * FIELDS + 2];
+        return first(position) + (fields[position * FIELDS + SIZES] & COUNT_MASK);
     }
 
     private JournalRun get(int position) {
-        long at = fields[position * FIELDS + 1];
-        long sizes = fields[position * FIELDS + 2];
-        return new JournalRun(
-                first(position), last(position), segments[position], at, (int) (sizes >>> 32), (char) (sizes >>> 16));
+        long at = fields[position * FIELDS + OFFSET];
+        long sizes = fields[position * FIELDS + SIZES];
+        int bytes = (int) (sizes >>> Integer.SIZE);
+        long skipped = (sizes >>> COUNT_BITS) & COUNT_MASK;
+        return new JournalRun(first(position), last(position), segments[position], at, bytes, skipped);
     }
 
     private void set(int position, JournalRun run) {
-        fields[position * FIELDS] = run.first();
-        fields[position * FIELDS + 1] = run.at();
-        fields[position * FIELDS + 2] = (long) run.bytes() << 32 | run.skipped() << 16 | (run.last() - run.first());
+        fields[position * FIELDS + FIRST] = run.first();
+        fields[position * FIELDS + OFFSET] = run.at();
+        fields[position * FIELDS + SIZES] =
+                ((long) run.bytes() << Integer.SIZE) | (run.skipped() << COUNT_BITS) | (run.last() - run.first());
         segments[position] = run.segment();
     }
 }
