@@ -113,6 +113,7 @@ final class BenchServer {
         private final BenchGroup group;
         private final List<ByteBuf> received = new ArrayList<>();
         private final ConcurrentLinkedQueue<Reply> replies = new ConcurrentLinkedQueue<>();
+        private final List<Reply> sending = new ArrayList<>();
         private final AtomicBoolean scheduled = new AtomicBoolean();
         private final AtomicBoolean hasFailed = new AtomicBoolean();
 
@@ -160,13 +161,17 @@ final class BenchServer {
 
         private void flush(ChannelHandlerContext context) {
             scheduled.set(false);
-            ByteBuf out = context.alloc().ioBuffer(REPLY_BYTES * replies.size());
             for (Reply reply = replies.poll(); reply != null; reply = replies.poll()) {
+                sending.add(reply);
+            }
+            ByteBuf out = context.alloc().ioBuffer(REPLY_BYTES * sending.size());
+            for (Reply reply : sending) {
                 out.writeInt(REPLY_BYTES - Integer.BYTES)
                         .writeLong(reply.id())
                         .writeBoolean(reply.flag())
                         .writeLong(reply.count());
             }
+            sending.clear();
             context.writeAndFlush(out);
         }
 
