@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -74,16 +75,17 @@ public final class ManyGroups implements Callable<Integer> {
 
     private void measure() throws IOException, InterruptedException {
         List<Replica> single = startGroups(1);
-        writesPerSecond(single);
-        long one = writesPerSecond(single);
-        System.out.printf("1 group:       %,8d writes/s%n", one);
+        System.out.println("warm-up:      " + load(single));
+        Result one = load(single);
+        System.out.println("1 group:      " + one);
 
         awaitSleep();
         long heapBefore = heap();
         List<Replica> leaders = startGroups(groups);
-        writesPerSecond(leaders);
-        long all = writesPerSecond(leaders);
-        System.out.printf("%,d groups:  %,8d writes/s, %.2f of one group%n", groups, all, (double) all / one);
+        System.out.println("warm-up:      " + load(leaders));
+        Result all = load(leaders);
+        System.out.printf(
+                "%,d groups: %s, %.2f of one group%n", groups, all, (double) all.perSecond() / one.perSecond());
 
         leaders.addAll(startGroups(idle - groups));
         int total = leaders.size();
@@ -139,25 +141,48 @@ public final class ManyGroups implements Callable<Integer> {
         return LocalNodes.awaitLeaders(replicas.subList(first, replicas.size()), count);
     }
 
-    private long writesPerSecond(List<Replica> leaders) throws InterruptedException {
-        AtomicLong completed = new AtomicLong();
-        long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+    private Result load(List<Replica> leaders) throws InterruptedException {
+        List<Long> epochs = leaders.stream().map(ManyGroups::epoch).toList();
+        Writes writes =
+                new Writes(System.nanoTime() + Duration.ofSeconds(seconds).toNanos());
         for (int i = 0; i < Math.max(inFlight, leaders.size()); i++) {
-            write(leaders.get(i % leaders.size()), completed, end);
+            writes.repeat(leaders.get(i % leaders.size()));
         }
         Thread.sleep(Duration.ofSeconds(seconds).toMillis());
-        return completed.get() / seconds;
+        long changed = IntStream.range(0, leaders.size())
+                .filter(i -> epoch(leaders.get(i)) != epochs.get(i))
+                .count();
+        return new Result(writes.completed.get() / seconds, writes.failed.get(), changed);
     }
 
-    /** Writes again when the last write has completed, until the end. */
-    private static void write(Replica leader, AtomicLong completed, long endNanos) {
-        if (System.nanoTime() < endNanos) {
-            var unused = leader.propose(COMMAND).whenComplete((reply, failure) -> {
-                if (failure == null) {
-                    completed.incrementAndGet();
-                }
-                write(leader, completed, endNanos);
-            });
+    private static long epoch(Replica replica) {
+        return replica.status().epoch();
+    }
+
+    private record Result(long perSecond, long failed, long groupsWithElection) {
+        @Override
+        public String toString() {
+            return "%,8d writes/s, %d failed, elections in %d groups".formatted(perSecond, failed, groupsWithElection);
+        }
+    }
+
+    private static final class Writes {
+        private final AtomicLong completed = new AtomicLong();
+        private final AtomicLong failed = new AtomicLong();
+        private final long endNanos;
+
+        Writes(long endNanos) {
+            this.endNanos = endNanos;
+        }
+
+        /** Writes again when the last write has completed, until the end. */
+        void repeat(Replica leader) {
+            if (System.nanoTime() < endNanos) {
+                var unused = leader.propose(COMMAND).whenComplete((reply, failure) -> {
+                    (failure == null ? completed : failed).incrementAndGet();
+                    repeat(leader);
+                });
+            }
         }
     }
 
