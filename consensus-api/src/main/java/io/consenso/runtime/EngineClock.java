@@ -40,6 +40,9 @@ final class EngineClock {
     private boolean isRunning;
     private int slowdown;
 
+    /** Whether the clock has started, and this replica has not reported its speed as a leader since then. */
+    private boolean isFirstReportDue;
+
     // The times of the host and of the engine at the last change of the speed.
     private long hostBase;
     private long engineBase;
@@ -75,6 +78,7 @@ final class EngineClock {
     void start(long nowNanos) {
         if (!isRunning) {
             isRunning = true;
+            isFirstReportDue = true;
             hostBase = nowNanos;
             awakeGroups.incrementAndGet();
         }
@@ -113,14 +117,30 @@ final class EngineClock {
     void follow(Ready<?> ready, long lastIndex, long nowNanos) {
         Progress progress = ready.progress();
         if (progress.role() == Role.LEADER) {
-            // One step per heartbeat, so that a follower that misses a report does not start an election.
-            int next = time(nowNanos) >= dueAt ? slowdown + 1 : slowdown;
-            change(Math.min(next, leaderSlowdown(progress, lastIndex)), nowNanos);
+            change(Math.min(nextSlowdown(ready, nowNanos), leaderSlowdown(progress, lastIndex)), nowNanos);
         } else {
             int ofLeader = progress.leader().map(reported::get).orElse(0);
             change(Math.max(ofLeader, ownSlowdown() - ELECTION_SPEEDUP), nowNanos);
         }
         dueAt = ready.wakeAtNanos();
+    }
+
+    /**
+     * Allows one step per heartbeat, so that a follower that misses a report does not start an election. After a sleep,
+     * the first message to all members needs no steps: a follower that misses it still sleeps. The heartbeats of the
+     * steps would overload a node on which thousands of groups wake at the same time.
+     */
+    private int nextSlowdown(Ready<?> ready, long nowNanos) {
+        if (isFirstReportDue && sendsToAll(ready)) {
+            isFirstReportDue = false;
+            return SLOWDOWN_MAX;
+        }
+        return time(nowNanos) >= dueAt ? slowdown + 1 : slowdown;
+    }
+
+    private static boolean sendsToAll(Ready<?> ready) {
+        long receivers = ready.sendNow().stream().map(Ready.Send::to).distinct().count();
+        return receivers >= ready.progress().membership().members().size() - 1;
     }
 
     private int leaderSlowdown(Progress progress, long lastIndex) {

@@ -110,6 +110,23 @@ class ManyGroupsTest extends EngineTest {
     }
 
     @Test
+    void aGroupThatWakesAmongManySendsNoExtraHeartbeats() {
+        options.sleepAfter(Duration.ofSeconds(20));
+        start(1, PEERS);
+        options.sleepAfter(Duration.ofDays(1));
+        start(100, List.of(FIRST));
+        assertThat(framesInTenSeconds()).isZero();
+
+        assertCompletesSoon(write(0, FIRST));
+        simulation.run(Duration.ofMillis(50));
+        long before = simulation.network().sent();
+        simulation.run(Duration.ofMillis(700));
+
+        // One heartbeat and its answer for each follower.
+        assertThat(simulation.network().sent() - before).isLessThanOrEqualTo(4);
+    }
+
+    @Test
     void aHandOverToAFailedSuccessorEndsSoon() {
         Replica leader = startSlowLeader();
 
