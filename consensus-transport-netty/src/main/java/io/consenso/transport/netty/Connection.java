@@ -16,6 +16,12 @@ import java.util.concurrent.TimeUnit;
 /** An established connection, after the handshake. It is the last handler of its pipeline. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which channelInactive handles
 final class Connection extends ChannelInboundHandlerAdapter {
+    /**
+     * Receivers do their work on the event loop, which sends nothing while it reads. So reading pauses after this many
+     * frames. Otherwise the peer could miss the heartbeats of a process that is only busy.
+     */
+    private static final int FRAMES_PER_PASS = 256;
+
     private final Endpoint endpoint;
     private final Link link;
     private final long instance;
@@ -24,6 +30,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final SendQueue outbox;
     private final Heartbeat heartbeat;
     private boolean isExplained;
+    private int framesInPass;
 
     /**
      * @param instance instance number of the remote process, from its handshake
@@ -102,6 +109,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedFrameException {
+        if (++framesInPass == FRAMES_PER_PASS) {
+            channel.config().setAutoRead(false);
+        }
         byte[] body = (byte[]) message;
         ReceivedFrame frame = ReceivedFrame.parse(body);
         if (frame.group().isPresent()) {
@@ -116,6 +126,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (framesInPass >= FRAMES_PER_PASS) {
+            channel.config().setAutoRead(true);
+        }
+        framesInPass = 0;
         heartbeat.onData();
     }
 

@@ -73,6 +73,30 @@ class TrafficTest {
         }
     }
 
+    /** Otherwise the peer of a busy process would hear nothing, and would close the connection. */
+    @Test
+    void aProcessSendsWhileManyFramesWaitToBeRead() throws IOException {
+        cluster.connect(options -> options, A, B);
+        NettyTransport a = cluster.get(A);
+        NettyTransport b = cluster.get(B);
+        int frames = 2000;
+        AtomicLong received = new AtomicLong();
+        AtomicLong unansweredMax = new AtomicLong();
+        b.subscribe("g", (from, frame) -> {
+            Await.sure("all are sent", () -> a.stats().framesSent() == frames);
+            b.send("g", A, Frame.of());
+            unansweredMax.accumulateAndGet(received.get() + 1 - b.stats().framesSent(), Math::max);
+            received.incrementAndGet();
+        });
+
+        for (int i = 0; i < frames; i++) {
+            a.send("g", B, Frame.of(Bytes.wrap(new byte[100])));
+        }
+
+        Await.sure("all arrive", () -> received.get() == frames);
+        assertThat(unansweredMax).hasValueLessThan(1000);
+    }
+
     @Test
     void framesForASlowReaderAreDroppedAndTheRestArrivesInOrder() throws IOException {
         NettyTransport b = cluster.start(
