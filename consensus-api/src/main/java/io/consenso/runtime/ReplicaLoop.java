@@ -229,7 +229,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     /**
-     * Schedules a run of the loop, but never on the calling thread. That thread belongs to the application and may
+     * Schedules a run of the loop, but never on the calling thread. For example, a thread of the application may
      * propose further commands. These share a batch while another thread wakes up.
      */
     void wakeApart() {
@@ -259,16 +259,22 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
     }
 
+    /** Leaves the work to another thread, because the transport reports to all groups before it continues. */
     @Override
     public void onDisconnect(PeerId peer) {
-        input(() -> {
-            versions.disconnected(peer);
-            space.disconnected(peer);
-            long now = parts.host().nanoTime();
-            clock.disconnected(peer, now);
-            sleep.onDisconnect(peer, progress, now);
-            engine.disconnected(peer);
-        });
+        if (!stopped) {
+            inbox.add(() -> disconnected(peer));
+            wakeApart();
+        }
+    }
+
+    private void disconnected(PeerId peer) {
+        versions.disconnected(peer);
+        space.disconnected(peer);
+        long now = parts.host().nanoTime();
+        clock.disconnected(peer, now);
+        sleep.onDisconnect(peer, progress, now);
+        engine.disconnected(peer);
     }
 
     /**
