@@ -40,11 +40,6 @@ final class EpochRuns {
         return to;
     }
 
-    /** Returns the epoch of the highest index, or 0 if there are no entries. */
-    long lastEpoch() {
-        return epoch;
-    }
-
     /** Returns the epoch of the entry at this index, or 0 if there is none. */
     long epochAt(long index) {
         if (index >= from) {

@@ -67,14 +67,6 @@ record CrashImage(Path directory) {
         return lastRecord().segment().path();
     }
 
-    Path table() throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve("log/rocksdb"))) {
-            return files.filter(file -> file.toString().endsWith(".sst"))
-                    .max(Comparator.comparingLong(file -> file.toFile().length()))
-                    .orElseThrow();
-        }
-    }
-
     List<Path> files() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
