@@ -17,7 +17,7 @@
  *   FAULTY_POWER_AT  the power fails at this change (1, 2, ...); it also fails when <FAULTY_DIR>/POWER is removed
  *   FAULTY_POWER_OFF a file; the power fails when it appears, even if the process is idle
  *   FAULTY_PAGES     1: the pages of a torn write may reach the disk in any order, so that zeros may precede data
- *   FAULTY_KIND      which calls fail: fsync, write, nospace, short, nofile or read
+ *   FAULTY_KIND      which calls fail: fsync, write, nospace, short, nofile, direct (opening with O_DIRECT) or read
  *   FAULTY_AT        the first of these calls that fails (1, 2, ...)
  *   FAULTY_COUNT     how many of them fail
  *   FAULTY_ON        only calls on files whose path contains this text are counted and fail; if the text ends with $,
@@ -435,6 +435,11 @@ static int open_inside(const char *path, int flags, mode_t mode) {
     if (fails("nofile", path)) {
         pthread_mutex_unlock(&lock);
         errno = EMFILE;
+        return -1;
+    }
+    if ((flags & O_DIRECT) != 0 && fails("direct", path)) {
+        pthread_mutex_unlock(&lock);
+        errno = EINVAL;
         return -1;
     }
     if (created && (fails("nospace", path) || fails("short", path))) {

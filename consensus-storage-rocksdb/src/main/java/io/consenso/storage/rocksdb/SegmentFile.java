@@ -37,7 +37,8 @@ final class SegmentFile implements Closeable {
                         path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
             }
         } catch (UnsupportedOperationException | IOException e) {
-            // For example tmpfs. If there is another reason, the next call fails too.
+            // The file system refuses O_DIRECT, like tmpfs before Linux 6.6. After any other error, the next call fails
+            // too.
         }
         return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
     }

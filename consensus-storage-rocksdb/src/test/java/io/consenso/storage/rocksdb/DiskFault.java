@@ -37,7 +37,9 @@ record DiskFault(long seed, int powerAt, boolean pagesReorder, Kind kind, int at
         /** Files and directories cannot be opened, with EMFILE. */
         NOFILE,
         /** The storage's own code throws an {@link OutOfMemoryError}, see {@link io.consenso.testkit.FailingMemory}. */
-        MEMORY
+        MEMORY,
+        /** Files cannot be opened with O_DIRECT, with EINVAL. */
+        DIRECT
     }
 
     static DiskFault none(long seed) {

@@ -47,7 +47,9 @@ final class FailingDiskTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"NONE", "DIRECT"},
+            mode = EnumSource.Mode.EXCLUDE)
     void failsForGoodAndLosesNothing(DiskFault.Kind kind) throws Exception {
         List<String> seen = new ArrayList<>();
         for (long seed = FIRST; seed < FIRST + RUNS; seed++) {
@@ -101,6 +103,19 @@ final class FailingDiskTest {
         }
     }
 
+    /** The second process recovers from the power failure of the first one, also without O_DIRECT. */
+    @Test
+    void worksAndRecoversIfTheFileSystemRefusesDirectWrites() throws Exception {
+        long seed = 4001;
+        RestartSequence sequence = new RestartSequence(disk, root, seed, "FailingDiskTest#works*");
+        DiskFault refusal = DiskFault.none(seed).withFailing(DiskFault.Kind.DIRECT, 1, DiskFault.ALL);
+        for (int boot = 1; boot <= 2; boot++) {
+            Outcome outcome = sequence.boot(refusal, 10, End.POWER);
+            assertThat(outcome.report()).anyMatch(line -> line.startsWith("fault: direct"));
+            assertThat(outcome.lines()).contains("acknowledged 10").noneMatch(line -> line.contains("failed"));
+        }
+    }
+
     private static void runWithOneFailedSync(long seed, String on, Predicate<StorageScript.Snapshot> last)
             throws Exception {
         RestartSequence sequence = new RestartSequence(disk, root, seed, "FailingDiskTest#does*");
@@ -146,7 +161,7 @@ final class FailingDiskTest {
     /** Returns about how many calls of this kind one process makes. */
     private static int latest(DiskFault.Kind kind) {
         return switch (kind) {
-            case NONE -> 1;
+            case NONE, DIRECT -> 1;
             case FSYNC -> 250;
             case WRITE, NOSPACE, SHORT -> 600;
             case READ -> 150;

@@ -5,8 +5,10 @@ package io.consenso.storage.rocksdb;
 import static io.consenso.storage.rocksdb.Writes.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
@@ -17,9 +19,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +38,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests reads during writes and during closing, a full disk, and a killed process. */
+/** Tests reads during writes and during closing, a full disk, a killed process, and how the journal is opened. */
 final class RocksStorageTest {
     private static final PeerId SELF = PeerId.of("a");
 
@@ -275,6 +281,51 @@ final class RocksStorageTest {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** The values of the flags depend on the processor, so the test compares them with those of another file. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void opensTheJournalForDirectAndSyncedWrites() throws IOException {
+        Path directory = root.toRealPath().resolve("direct");
+        String expected = directAndSyncedFlags(Files.createFile(directory.resolveSibling("reference")));
+        try (RocksStorage storage = RocksStorage.open(directory, SELF, CrashImage.LARGE)) {
+            Writes.write(storage, Writes.vote("vote"));
+            assertThat(flagsOfOpenFiles(directory.resolve("log/journal"))).contains(expected);
+        }
+    }
+
+    private static String directAndSyncedFlags(Path file) throws IOException {
+        assumeTrue(Files.getFileStore(file).getBlockSize() <= Journal.BLOCK, "needs small blocks");
+        FileChannel channel;
+        try {
+            channel = FileChannel.open(
+                    file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+        } catch (UnsupportedOperationException | IOException e) {
+            return abort("needs a file system with O_DIRECT: " + e);
+        }
+        try (channel) {
+            return flagsOfOpenFiles(file).get(0);
+        }
+    }
+
+    /** Returns the flags of each file at or below this path that the process has opened. */
+    private static List<String> flagsOfOpenFiles(Path path) throws IOException {
+        List<String> flags = new ArrayList<>();
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    if (Files.readSymbolicLink(descriptor).startsWith(path)) {
+                        Files.readAllLines(Path.of("/proc/self/fdinfo").resolve(descriptor.getFileName())).stream()
+                                .filter(line -> line.startsWith("flags:"))
+                                .forEach(flags::add);
+                    }
+                } catch (IOException e) {
+                    // Another thread has closed the file.
+                }
+            }
+        }
+        return flags;
     }
 
     @Test
