@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Damages files. */
@@ -37,6 +38,19 @@ final class Damage {
             f.seek(position);
             f.write(bytes);
         }
+    }
+
+    /** Writes a copy of the first block of the record. */
+    static void writeBlock(Path file, long position, JournalRecord record) throws IOException {
+        byte[] block = new byte[Journal.BLOCK];
+        record.segment().read(record.at(), block, block.length);
+        write(file, position, block);
+    }
+
+    static void swap(Path one, Path other) throws IOException {
+        Path temporary = Files.move(one, one.resolveSibling("temporary"));
+        Files.move(other, one);
+        Files.move(temporary, other);
     }
 
     static void zero(Path file, long from, int length) throws IOException {

@@ -80,9 +80,13 @@ final class DamageMatrixTest {
             this.glob = glob;
         }
 
+        boolean isInJournal() {
+            return this == JOURNAL_ENTRY || this == JOURNAL_HARD_STATE;
+        }
+
         /** Returns the file, or the latest one if there are several. */
         Path file(CrashImage image) throws IOException {
-            if (this == JOURNAL_ENTRY || this == JOURNAL_HARD_STATE) {
+            if (isInJournal()) {
                 return image.journal();
             }
             int slash = glob.lastIndexOf('/');
@@ -135,7 +139,9 @@ final class DamageMatrixTest {
         DELETED("file deleted", false),
         FOREIGN("file of another node", false),
         EARLIER("older copy of the file", false),
-        GARBAGE("random bytes appended", false);
+        GARBAGE("random bytes appended", false),
+        STALE("stale record of an earlier use of the file", true),
+        SWAPPED("two segments swapped", false);
 
         private final String title;
         private final boolean hasPlace;
@@ -143,6 +149,10 @@ final class DamageMatrixTest {
         DamageKind(String title, boolean hasPlace) {
             this.title = title;
             this.hasPlace = hasPlace;
+        }
+
+        boolean appliesTo(RecordKind kind) {
+            return kind.isInJournal() || (this != STALE && this != SWAPPED);
         }
     }
 
@@ -164,7 +174,7 @@ final class DamageMatrixTest {
         for (RecordKind kind : RecordKind.values()) {
             StringBuilder line = new StringBuilder("| " + kind.title);
             for (DamageKind damage : DamageKind.values()) {
-                line.append(" | ").append(cell(kind, damage, wrong));
+                line.append(" | ").append(damage.appliesTo(kind) ? cell(kind, damage, wrong) : "-");
             }
             lines.add(line + " |");
         }
@@ -179,7 +189,7 @@ final class DamageMatrixTest {
         long[] places = damage.hasPlace ? kind.places(image) : new long[] {0};
         for (long place : places) {
             CrashImage copy = CrashImage.take(image.directory(), root.resolve("copy" + copies++));
-            damage(kind, damage, kind.file(copy), place);
+            damage(kind, damage, copy, place);
             String outcome = outcome(copy);
             if (outcome.startsWith("WRONG")) {
                 wrong.add(kind + " " + damage + " at " + place + ": " + outcome);
@@ -191,7 +201,8 @@ final class DamageMatrixTest {
         return outcomes.size() == 1 ? all.get(0) : String.join(" / ", all);
     }
 
-    private void damage(RecordKind kind, DamageKind damage, Path file, long place) throws IOException {
+    private void damage(RecordKind kind, DamageKind damage, CrashImage copy, long place) throws IOException {
+        Path file = kind.file(copy);
         switch (damage) {
             case BIT_FLIP -> Damage.flipBit(file, place);
             case ZEROED -> {
@@ -207,7 +218,23 @@ final class DamageMatrixTest {
                 new Random(1).nextBytes(garbage);
                 Damage.append(file, garbage);
             }
+            case STALE ->
+                Damage.writeBlock(
+                        file,
+                        place / Journal.BLOCK * Journal.BLOCK,
+                        copy.records().get(0));
+            case SWAPPED -> Damage.swap(file, previousSegment(copy));
         }
+    }
+
+    /** Returns the file of the journal that was written before the last one. */
+    private static Path previousSegment(CrashImage image) throws IOException {
+        Path last = image.journal();
+        return image.records().stream()
+                .map(record -> record.segment().path())
+                .filter(file -> !file.equals(last))
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
     }
 
     /**

@@ -68,10 +68,7 @@ final class DamageTest {
             @Override
             void damage(CrashImage image) throws IOException {
                 JournalRecord last = image.lastRecord();
-                JournalRecord first = image.records().get(0);
-                byte[] stale = new byte[Journal.BLOCK];
-                first.segment().read(first.at(), stale, stale.length);
-                Damage.write(image.journal(), last.end(), stale);
+                Damage.writeBlock(image.journal(), last.end(), image.records().get(0));
             }
         },
         GARBAGE_APPENDED(false) {
@@ -119,10 +116,8 @@ final class DamageTest {
             @Override
             void damage(CrashImage image) throws IOException {
                 JournalRecord middle = middle(image);
-                JournalRecord first = image.records().get(0);
-                byte[] stale = new byte[Journal.BLOCK];
-                first.segment().read(first.at(), stale, stale.length);
-                Damage.write(middle.segment().path(), middle.at(), stale);
+                Damage.writeBlock(
+                        middle.segment().path(), middle.at(), image.records().get(0));
             }
         },
         LAST_FILE_DELETED(true) {
@@ -140,12 +135,7 @@ final class DamageTest {
         FILES_SWAPPED(false) {
             @Override
             void damage(CrashImage image) throws IOException {
-                Path last = image.journal();
-                Path middle = middle(image).segment().path();
-                Path temporary = image.directory().resolve("temporary");
-                Files.move(last, temporary);
-                Files.move(middle, last);
-                Files.move(temporary, middle);
+                Damage.swap(image.journal(), middle(image).segment().path());
             }
         },
         FILE_COPIED_OVER_ANOTHER(true) {
