@@ -237,10 +237,12 @@ public final class NettyTransport implements Transport {
     /**
      * Returns a bootstrap for a server of the application that uses the event loops of this transport. Then fewer
      * threads must be woken up for each request. The server's handlers must not block. Closing this transport also
-     * closes the server.
+     * closes the server and its connections.
      */
     public ServerBootstrap newServer() {
-        return new ServerBootstrap().group(loops.group()).channel(loops.server());
+        return new ServerBootstrap()
+                .group(loops.group())
+                .channelFactory(() -> ServerTracker.newChannel(loops.server(), endpoint.channels()));
     }
 
     /** Returns the address that this process listens on. If the options have port 0, it contains the actual port. */
@@ -255,7 +257,7 @@ public final class NettyTransport implements Transport {
         return link != null && link.connection() != null;
     }
 
-    /** Returns how many connections to or from peers are open or being opened. */
+    /** Returns how many connections to or from peers are open or being opened, plus the sockets of servers. */
     int sockets() {
         return endpoint.channels().size() - 1;
     }

@@ -6,19 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(NoLeaks.class)
 class BindTest {
     private static final PeerId A = PeerId.of("a");
+    private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @Test
     void aPortInUseIsNamedInOneLine() throws IOException {
@@ -43,8 +54,7 @@ class BindTest {
 
     @Test
     void portZeroTakesAnyFreeOne() throws IOException {
-        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (NettyTransport transport = NettyTransport.bind(A, Map.of(A, any))) {
+        try (NettyTransport transport = NettyTransport.bind(A, Map.of(A, ANY))) {
             assertThat(transport.localAddress().getPort()).isPositive();
             FakePeer.dial(transport.localAddress()).close();
         }
@@ -68,6 +78,57 @@ class BindTest {
                 transport.close();
                 caller.awaitClosed();
             }
+        }
+    }
+
+    @Test
+    void aServerOfTheApplicationUsesTheEventLoopsOfTheTransport() throws Exception {
+        EventLoops loops = EventLoops.start(1, Duration.ZERO, new LoopThread.Factory("consenso-transport-a"));
+        NettyOptions options = NettyOptions.builder(A, Map.of(A, ANY)).build();
+        try (NettyTransport transport = NettyTransport.bind(options, Resolver.SYSTEM, loops);
+                Server server = Server.start(transport)) {
+            assertThat(server.listener().eventLoop()).isSameAs(loops.group().next());
+            assertThat(server.accepted().eventLoop()).isSameAs(loops.group().next());
+        }
+    }
+
+    /** Regression: the event loop stopped, but the server and its connections stayed open. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closingTheTransportClosesAServerOfTheApplication(boolean isOnEventLoop) throws Exception {
+        NettyTransport transport = NettyTransport.bind(A, Map.of(A, ANY));
+        try (Server server = Server.start(transport)) {
+            EventLoop loop = server.listener().eventLoop();
+            Executor closing = isOnEventLoop ? loop : Runnable::run;
+            closing.execute(transport::close);
+            assertThat(loop.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(server.listener().isOpen()).as("the listener is open").isFalse();
+            assertThat(server.accepted().isOpen()).as("the connection is open").isFalse();
+        }
+    }
+
+    /** A server of the application with one client. */
+    private record Server(Channel listener, Channel accepted, FakePeer client) implements AutoCloseable {
+        static Server start(NettyTransport transport) throws Exception {
+            CompletableFuture<Channel> accepted = new CompletableFuture<>();
+            Channel listener = transport
+                    .newServer()
+                    .childHandler(new ChannelInboundHandlerAdapter() {
+                        @Override
+                        public void channelActive(ChannelHandlerContext ctx) {
+                            accepted.complete(ctx.channel());
+                        }
+                    })
+                    .bind(ANY)
+                    .sync()
+                    .channel();
+            FakePeer client = FakePeer.dial((InetSocketAddress) listener.localAddress());
+            return new Server(listener, accepted.get(20, TimeUnit.SECONDS), client);
+        }
+
+        @Override
+        public void close() throws IOException {
+            client.close();
         }
     }
 }
