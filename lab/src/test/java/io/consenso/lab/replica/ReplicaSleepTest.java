@@ -8,11 +8,20 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
+import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests groups that sleep because they are idle. The election timeout is one second. */
@@ -96,6 +105,48 @@ class ReplicaSleepTest extends ReplicaTest {
         sent = simulation.network().sent();
         run(60_000);
         assertThat(simulation.network().sent()).isEqualTo(sent);
+    }
+
+    /** The entries in memory are the newest ones. So if the last entry is read from the disk, none is in memory. */
+    @Test
+    void aSleepingReplicaKeepsNoEntriesInMemory() {
+        Map<PeerId, Long> highestRead = new HashMap<>();
+        prepare(3, 1);
+        cluster.storage((node, storage) -> onRead(storage, index -> highestRead.merge(node.peer(), index, Math::max)));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        PeerId down = others(leader).get(0);
+        node(down).crash();
+        propose(leader, "sent from memory");
+        restart(down);
+        assertAllAgree();
+        assertThat(highestRead.keySet()).isSubsetOf(down);
+
+        node(down).crash();
+        propose(leader, "sent from the disk");
+        run(3 * IDLE_MILLIS);
+        long last = log(leader).lastIndex();
+        restart(down);
+        assertAllAgree();
+        // With Multi-Paxos, a follower may send the missing entries.
+        assertThat(others(down)).extracting(highestRead::get).contains(last);
+    }
+
+    /** Returns a storage that reports the index of each entry that is read. */
+    private static Storage onRead(Storage storage, LongConsumer read) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public Log log(String group) {
+                Log log = super.log(group);
+                InvocationHandler reporting = (proxy, method, arguments) -> {
+                    Object result = method.invoke(log, arguments);
+                    if (method.getName().equals("entries")) {
+                        ((List<?>) result).forEach(entry -> read.accept(((Entry) entry).index()));
+                    }
+                    return result;
+                };
+                return (Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, reporting);
+            }
+        };
     }
 
     /** Ends all connections of the member, like a transport that hears nothing from the other side. */
