@@ -51,6 +51,7 @@ final class Report {
                 .append(options)
                 .append("`\n\n");
         text.append("Medians of all rounds. Compare only values of the same run: the speed of a machine changes.\n");
+        text.append("Ratios of reads leave out Apache Ratis, whose leader does not confirm each read.\n");
         text.append("\n## Systems\n\n");
         systems.forEach((name, settings) ->
                 text.append("- ").append(name).append(": ").append(settings).append('\n'));
@@ -63,7 +64,10 @@ final class Report {
                 loads(test, bytes);
             }
         }
-        columns("Seconds of load until the throughput was steady", "warm-up", List.of("write s", "read s"));
+        columns(
+                "Seconds until the throughput was steady, or the limit `warmup`",
+                "warm-up",
+                List.of("write s", "read s"));
         columns("Open loop at 70 % of the highest throughput", "open loop", List.of(RATE, "p50 ms", P99, "p99.9 ms"));
         columns("Seconds until a new leader answers, after a kill", "kill", List.of("s"));
         columns("Seconds until a new leader answers, after the old one is silent", "silence", List.of("s"));

@@ -58,6 +58,7 @@ final class Results {
                 .flatMapToDouble(own -> {
                     DoubleStream peers = values(load, metric)
                             .filter(row -> row.round() == own.round() && Systems.isPeer(row.system()))
+                            .filter(row -> !row.test().equals("read") || Systems.confirmsReads(row.system()))
                             .mapToDouble(Row::value)
                             .filter(value -> value > 0);
                     OptionalDouble best = most ? peers.max() : peers.min();

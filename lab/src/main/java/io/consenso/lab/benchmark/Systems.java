@@ -35,6 +35,11 @@ final class Systems {
         return className(name).startsWith(PEERS);
     }
 
+    /** Returns whether reads can be compared. Apache Ratis asks no follower if nothing was written since the last read. */
+    static boolean confirmsReads(String name) {
+        return !name.equals("ratis");
+    }
+
     /** Returns whether this is no consensus library, but a limit of the machine. */
     static boolean isLimit(String name) {
         return name.startsWith("limit-");

@@ -43,6 +43,15 @@ class ReportTest {
     }
 
     @Test
+    void readsAreNotComparedWithThoseThatNoFollowerConfirms() {
+        Map.of("consenso-raft", 300, "jgroups-raft", 100, "ratis", 900)
+                .forEach((system, rate) -> results.add(new Row(1, system, "read", 64, 128, "per s", rate)));
+
+        assertThat(results.ratioToBestPeer("consenso-raft", new Results.Workload("read", 64, 128), "per s", true))
+                .isEqualTo(3);
+    }
+
+    @Test
     void theReportHasTablesPlotsFailuresAndAllValues(@TempDir Path directory) throws Exception {
         add(1, "consenso-raft", "per s", 20_000);
         add(1, "consenso-raft", "p99 ms", 1.5);
