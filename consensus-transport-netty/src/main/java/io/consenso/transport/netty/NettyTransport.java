@@ -7,6 +7,8 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -282,7 +284,7 @@ public final class NettyTransport implements Transport {
             isCalledByReceiver |= LoopThread.isIn(loop);
         }
         if (isCalledByReceiver) {
-            endpoint.channels().close().addListener(closed -> stop(loops));
+            close(endpoint.channels()).addListener(closed -> stop(loops));
         } else {
             stop(endpoint, loops);
         }
@@ -290,8 +292,21 @@ public final class NettyTransport implements Transport {
 
     /** Closes the sockets, then stops the event loops. In the other order, Netty sometimes leaves sockets open. */
     private static void stop(Endpoint endpoint, EventLoops loops) {
-        endpoint.channels().close().awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        close(endpoint.channels()).awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         stop(loops).awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    /** Closes the sockets, even if a handler of the application would delay that. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the returned future reports the end
+    private static Future<?> close(ChannelGroup channels) {
+        channels.close();
+        for (Channel channel : channels) {
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (first != null) {
+                first.close();
+            }
+        }
+        return channels.newCloseFuture();
     }
 
     private static Future<?> stop(EventLoops loops) {

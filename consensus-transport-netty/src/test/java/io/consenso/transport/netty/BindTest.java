@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.BindException;
@@ -113,10 +114,15 @@ class BindTest {
             CompletableFuture<Channel> accepted = new CompletableFuture<>();
             Channel listener = transport
                     .newServer()
-                    .childHandler(new ChannelInboundHandlerAdapter() {
+                    .childHandler(new ChannelDuplexHandler() {
                         @Override
                         public void channelActive(ChannelHandlerContext ctx) {
                             accepted.complete(ctx.channel());
+                        }
+
+                        @Override
+                        public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+                            // Like a handler that waits until its client has read all replies.
                         }
                     })
                     .bind(ANY)
