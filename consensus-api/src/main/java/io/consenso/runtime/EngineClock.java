@@ -36,11 +36,13 @@ final class EngineClock {
     /** The slowdown of each connected peer that has reported one. */
     private final Map<PeerId, Integer> reported = new HashMap<>();
 
-    private long ignoresReportsUntil = Long.MIN_VALUE;
+    /** For each peer whose connection has ended, the time until which its reports are ignored. */
+    private final Map<PeerId, Long> ignoredUntil = new HashMap<>();
+
     private boolean isRunning;
     private int slowdown;
 
-    /** Whether the clock has started, and this replica has not reported its speed as a leader since then. */
+    /** Whether this leader has woken up, and has not reported its speed to all members since then. */
     private boolean isFirstReportDue;
 
     // The times of the host and of the engine at the last change of the speed.
@@ -96,7 +98,7 @@ final class EngineClock {
     void heard(PeerId peer, int ofPeer, long nowNanos) {
         if (ofPeer == 0) {
             reported.remove(peer);
-        } else if (nowNanos >= ignoresReportsUntil) {
+        } else if (nowNanos >= ignoredUntil.getOrDefault(peer, Long.MIN_VALUE)) {
             reported.put(peer, Math.min(ofPeer, SLOWDOWN_MAX));
         }
     }
@@ -104,12 +106,13 @@ final class EngineClock {
     /** A leader speeds up, because the peer suspects it now, or a witness must replace the peer. */
     void disconnected(PeerId peer, long nowNanos) {
         reported.remove(peer);
-        ignoresReportsUntil = nowNanos + LATE_FRAMES_NANOS;
+        ignoredUntil.put(peer, nowNanos + LATE_FRAMES_NANOS);
         speedUp(nowNanos);
     }
 
-    /** Lets a leader start again at full speed. */
+    /** Lets a leader start again at full speed, and slow down in steps. */
     void speedUp(long nowNanos) {
+        isFirstReportDue = false;
         change(0, nowNanos);
     }
 
@@ -119,6 +122,7 @@ final class EngineClock {
         if (progress.role() == Role.LEADER) {
             change(Math.min(nextSlowdown(ready, nowNanos), leaderSlowdown(progress, lastIndex)), nowNanos);
         } else {
+            isFirstReportDue = false;
             int ofLeader = progress.leader().map(reported::get).orElse(0);
             change(Math.max(ofLeader, ownSlowdown() - ELECTION_SPEEDUP), nowNanos);
         }

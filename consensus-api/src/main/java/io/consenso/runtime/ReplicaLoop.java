@@ -272,8 +272,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         versions.disconnected(peer);
         space.disconnected(peer);
         long now = parts.host().nanoTime();
-        clock.disconnected(peer, now);
         sleep.onDisconnect(peer, progress, now);
+        clock.disconnected(peer, now);
         engine.disconnected(peer);
     }
 
@@ -480,6 +480,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         log.stored().raise(apply.version());
         Log.Batch change = log.append(ready);
+        if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
+            // The frames that wake the followers must report the speed.
+            sleep.end(now);
+        }
         if (!changes.isIdle()) {
             clock.speedUp(now);
         }

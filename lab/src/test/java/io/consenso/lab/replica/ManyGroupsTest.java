@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,11 +112,7 @@ class ManyGroupsTest extends EngineTest {
 
     @Test
     void aGroupThatWakesAmongManySendsNoExtraHeartbeats() {
-        options.sleepAfter(Duration.ofSeconds(20));
-        start(1, PEERS);
-        options.sleepAfter(Duration.ofDays(1));
-        start(100, List.of(FIRST));
-        assertThat(framesInTenSeconds()).isZero();
+        startSleepingLeader();
 
         assertCompletesSoon(write(0, FIRST));
         simulation.run(Duration.ofMillis(50));
@@ -124,6 +121,49 @@ class ManyGroupsTest extends EngineTest {
 
         // One heartbeat and its answer for each follower.
         assertThat(simulation.network().sent() - before).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void aLostFrameAfterWakingCausesNoElection() {
+        long epoch = startSleepingLeader().status().epoch();
+        Map<PeerId, Integer> sent = new HashMap<>();
+        simulation
+                .network()
+                .filter((from, to, group, frame) -> from.equals(FIRST) && sent.merge(to, 1, Integer::sum) == 2
+                        ? FrameFilter.Verdict.DROP
+                        : FrameFilter.Verdict.DELIVER);
+
+        assertCompletesSoon(read(FIRST));
+        simulation.run(Duration.ofSeconds(10));
+
+        assertThat(replica(0, SECOND).status().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aResetBetweenSleepingFollowersCausesNoElection() {
+        long epoch = startSleepingLeader().status().epoch();
+
+        simulation.network().reset(SECOND, THIRD);
+        simulation.run(Duration.ofMillis(100));
+        assertCompletesSoon(read(FIRST));
+        simulation.run(Duration.ofSeconds(10));
+
+        assertThat(replica(0, SECOND).status().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aSleepingFollowerServesSoonAfterAShortOutage() {
+        startSleepingLeader();
+
+        simulation.network().reset(FIRST, SECOND);
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        to.equals(SECOND) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER);
+        simulation.run(Duration.ofMillis(200));
+        simulation.network().unfilter();
+
+        assertCompletesSoon(write(0, SECOND));
     }
 
     @Test
@@ -210,6 +250,20 @@ class ManyGroupsTest extends EngineTest {
         simulation.runUntil(() -> simulation.network().sent() > sent, Duration.ofSeconds(10));
         simulation.run(Duration.ofMillis(10));
         return replica(0, FIRST);
+    }
+
+    /** Starts one group of all peers, which sleeps. Many other groups are awake on the node of its leader. */
+    private Replica startSleepingLeader() {
+        options.sleepAfter(Duration.ofSeconds(20));
+        start(1, PEERS);
+        options.sleepAfter(Duration.ofDays(1));
+        start(100, List.of(FIRST));
+        assertThat(framesInTenSeconds()).isZero();
+        return replica(0, FIRST);
+    }
+
+    private CompletableFuture<Bytes> read(PeerId peer) {
+        return simulation.node(peer).call(() -> replica(0, peer).query(Bytes.EMPTY));
     }
 
     private void dropFrames(Duration duration) {
