@@ -45,8 +45,8 @@ final class LeaseMutants {
                         "restart-makes-entries-old",
                         "After a restart, the age of entries is unknown.",
                         "raft/Node",
-                        "electionTimeout().toNanos(); extendedAt = nowNanos;",
-                        "electionTimeout().toNanos();",
+                        "electionTimeoutNanos, random); extendedAt = nowNanos;",
+                        "electionTimeoutNanos, random);",
                         "afterARestartAllEntriesCountAsNew"),
                 mutant(
                         "fetched-entries-are-old",
