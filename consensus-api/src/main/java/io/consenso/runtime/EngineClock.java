@@ -106,6 +106,7 @@ final class EngineClock {
     /** A leader speeds up, because the peer suspects it now, or a witness must replace the peer. */
     void disconnected(PeerId peer, long nowNanos) {
         reported.remove(peer);
+        ignoredUntil.values().removeIf(until -> until <= nowNanos);
         ignoredUntil.put(peer, nowNanos + LATE_FRAMES_NANOS);
         speedUp(nowNanos);
     }
