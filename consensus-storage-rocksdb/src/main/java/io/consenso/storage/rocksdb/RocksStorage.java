@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Opening reads the whole log and checks every record. It throws {@link UnusableStorageException} if a part of the
- * log is missing. docs/adr/0015-journal-in-front-of-rocksdb.md lists which damage is detected.
+ * log is missing. docs/internals/durability.md lists which damage is detected.
  *
  * <p>Thread-safe. Writes run one at a time. After a write has failed, also for lack of memory, every later write throws
  * {@link IOException}.
@@ -133,6 +133,17 @@ public final class RocksStorage implements Storage {
     /** Opens the directory of this peer with the default options. */
     public static RocksStorage open(Path directory, PeerId self) throws IOException {
         return open(directory, self, RocksOptions.defaults());
+    }
+
+    /**
+     * Opens the directory of the peer that was given to {@link RocksOptions#of}.
+     *
+     * @deprecated Use {@link #open(Path, PeerId, RocksOptions)}.
+     */
+    @Deprecated
+    public static RocksStorage open(Path directory, RocksOptions options) throws IOException {
+        PeerId self = options.self();
+        return open(directory, self, options);
     }
 
     /** Opens the directory of any peer and cluster, for tools. Throws {@link IOException} if it is no storage. */
