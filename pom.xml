@@ -68,7 +68,7 @@
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <!-- Held at this version: do not update. -->
+    <!-- Do not update: from 1.10 on, jqwik adds a clause on its use to its guide and a message to the output of tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jacoco.version>0.8.14</jacoco.version>
     <assertj.version>3.27.7</assertj.version>
@@ -611,7 +611,8 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                <!-- InlineMeSuggester asks for an annotation of Error Prone on each deprecated delegation. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -629,18 +630,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Javadoc fails where there is no class yet. -->
-      <id>charter-only</id>
-      <activation>
-        <file>
-          <missing>${basedir}/src/main/java/io</missing>
-        </file>
-      </activation>
-      <properties>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-      </properties>
     </profile>
     <profile>
       <id>newer-jdk</id>
