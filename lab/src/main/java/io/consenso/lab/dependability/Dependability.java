@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Computes and measures the figures of docs/coordination/dependability.md. */
+/** Prints tables of quorums, availability and repair times. docs/performance.md quotes some of them. */
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "dependability",

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Computes and measures the tables of docs/coordination/dependability.md: availability, repair times and quorums. */
+/** Computes and measures availability, repair times and quorums. */
 @NullMarked
 package io.consenso.lab.dependability;
 

@@ -5,10 +5,6 @@ package io.consenso.lab.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.lab.Table;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +15,7 @@ final class CompareTest {
 
     @Test
     void lossCostsBothEnginesThroughputAndStopsNeither() {
-        Table table = quoted(new LossyLinks(), 8);
+        Table table = measured(new LossyLinks(), 8);
         for (String engine : List.of("Raft", "Paxos")) {
             String column = engine + ", commands/s";
             assertThat(number(table, "in order, 10 % lost", column))
@@ -30,7 +26,7 @@ final class CompareTest {
 
     @Test
     void aHangOfTheLeadersDiskIsNotSeenByClients() {
-        Table table = quoted(new StalledDisk(), 6);
+        Table table = measured(new StalledDisk(), 6);
         for (String engine : List.of("Raft", "Paxos")) {
             String column = engine + ", worst ms";
             assertThat(number(table, "the leader's hangs once", column)).isLessThan(50);
@@ -41,7 +37,7 @@ final class CompareTest {
 
     @Test
     void onlyPaxosElectsTheOneThatReachesAllWhenItIsBehind() {
-        Table table = quoted(new FailOver(), 8);
+        Table table = measured(new FailOver(), 8);
         String situation = "only this replica reaches the others; ";
         assertThat(number(table, situation + 0, "Raft, worst ms")).isPositive();
         for (int lacking : List.of(1, 100, 1_000)) {
@@ -52,7 +48,7 @@ final class CompareTest {
 
     @Test
     void aSmallWriteQuorumDoesNotWaitForSlowFollowers() {
-        Table table = quoted(new SlowFollowers(), 4);
+        Table table = measured(new SlowFollowers(), 4);
         assertThat(number(table, "3", "Paxos 4/2, median ms")).isLessThan(number(table, "3", "Paxos, median ms") / 5);
     }
 
@@ -72,25 +68,10 @@ final class CompareTest {
         assertThat(table.markdown()).isEqualTo("| what | how much |\n| --- | ---: |\n| all | 1.0 |\n");
     }
 
-    /** Returns the table of a comparison. Its columns and rows must match the table in the document. */
-    private static Table quoted(Comparison comparison, int rows) {
+    private static Table measured(Comparison comparison, int rows) {
         Table table = comparison.table(SHORT);
         assertThat(table.rows()).hasSize(rows);
-        String document = document();
-        assertThat(document).contains("\n| " + String.join(" | ", table.head()) + " |\n");
-        for (List<String> row : table.rows()) {
-            assertThat(document).contains("\n| " + row.get(0) + " | ");
-        }
         return table;
-    }
-
-    private static String document() {
-        try {
-            Path root = Path.of("").toAbsolutePath().resolve("..");
-            return Files.readString(root.resolve("docs/choosing-an-engine.md"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static double number(Table table, String row, String column) {

@@ -6,30 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.consenso.examples.Protocol;
-import io.consenso.lab.Table;
 import io.consenso.testkit.faults.FaultKind;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks the figures and the claims of docs/coordination. */
+/** Checks what {@code lab/dependability} computes and measures, and that the manual lists every fault. */
 class DependabilityTest {
-    private static final Path DOCS = Path.of("..", "docs", "coordination");
-    private static final Pattern SWITCH = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| (\\w+) \\| (\\w+) \\| \\S.* \\|$");
+    private static final Path FAULTS = Path.of("..", "docs", "internals", "faults.md");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\w+) \\| (`[^|]+`) \\|");
 
     @Test
-    void whatIsComputedStandsOnThePage() {
-        String page = page("dependability.md");
-        for (Table table : List.of(Quorums.crash(), Quorums.arbitrary(), Availability.formula())) {
-            assertThat(page).contains(table.markdown());
-        }
+    void fiveMembersSurviveTwoCrashesAndSevenSurviveTwoTraitors() {
+        assertThat(Quorums.crash().rows()).contains(List.of("5", "3", "2", "5 >= 5"));
+        assertThat(Quorums.arbitrary().rows()).contains(List.of("2", "7", "4", "3"));
     }
 
     @Test
@@ -55,13 +52,7 @@ class DependabilityTest {
     }
 
     @Test
-    void everyFaultThatCanBefallAGroupOfThreeHasItsRow() {
-        String page = page("dependability.md");
-        for (FaultKind kind : RepairTimes.kinds()) {
-            assertThat(page)
-                    .contains("| " + FaultClass.of(kind).word() + ": `"
-                            + RepairTimes.fault(kind).text().replaceFirst("^\\S+ ", "") + "` |");
-        }
+    void everyFaultIsMeasuredUnlessItIsExcluded() {
         assertThat(RepairTimes.kinds()).hasSize(FaultKind.values().length - RepairTimes.NOT_MEASURED.size());
     }
 
@@ -80,31 +71,21 @@ class DependabilityTest {
     }
 
     @Test
-    void thePageOnFaultsHasEverySwitchUnderItsClass() {
-        String page = page("faults.md");
-        Matcher rows = SWITCH.matcher(page);
-        List<String> found =
-                rows.results().map(row -> row.group(1) + " " + row.group(2)).toList();
-        List<String> switches = Arrays.stream(FaultKind.values())
+    void thePageOnFaultsHasEveryFaultUnderItsClass() throws IOException {
+        List<String> listed = new ArrayList<>();
+        Matcher row = ROW.matcher(Files.readString(FAULTS));
+        while (row.find()) {
+            for (String name : row.group(2).replace("`", "").split(", ", -1)) {
+                listed.add(name + " " + row.group(1));
+            }
+        }
+        List<String> faults = Arrays.stream(FaultKind.values())
                 .map(kind -> kind.text() + " " + FaultClass.of(kind).word())
                 .toList();
-        assertThat(found).containsExactlyInAnyOrderElementsOf(switches);
-        for (FaultClass one : FaultClass.values()) {
-            assertThat(page).contains("\n| " + one.word() + " | ");
-        }
-        assertThat(SWITCH.matcher(page).results().map(row -> row.group(3)))
-                .isSubsetOf("transient", "intermittent", "permanent");
+        assertThat(listed).containsExactlyInAnyOrderElementsOf(faults);
     }
 
     private static long millis(String text) {
         return Long.parseLong(text.replace(",", ""));
-    }
-
-    private static String page(String name) {
-        try {
-            return Files.readString(DOCS.resolve(name));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
