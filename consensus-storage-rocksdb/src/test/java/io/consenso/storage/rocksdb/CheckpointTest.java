@@ -87,7 +87,7 @@ final class CheckpointTest {
         return new Log.Batch(hardState, truncateFrom, entries, Optional.empty());
     }
 
-    /** Regression: the file with the newest records counted as the oldest one, and was used again too early. */
+    /** The file with the newest records must not count as the oldest one, or it would be used again too early. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void aFileThatIsUsedAgainMayContainAnOldCopyOfARepeatedRecord(int votes) throws IOException {

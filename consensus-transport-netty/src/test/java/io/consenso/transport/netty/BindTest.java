@@ -93,7 +93,7 @@ class BindTest {
         }
     }
 
-    /** Regression: the event loop stopped, but the server and its connections stayed open. */
+    /** Stopping the event loop is not enough: the server and its connections must be closed, too. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void closingTheTransportClosesAServerOfTheApplication(boolean isOnEventLoop) throws Exception {

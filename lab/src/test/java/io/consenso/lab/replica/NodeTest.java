@@ -86,7 +86,7 @@ class NodeTest extends EngineTest {
         assertThat(storage.isClosed).isTrue();
     }
 
-    /** Regression: each callback waited for the end of the other. */
+    /** Neither callback may wait for the end of the other. */
     @Test
     void callbacksOfTwoGroupsMayCloseTheNodeAtTheSameTime() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
@@ -142,7 +142,7 @@ class NodeTest extends EngineTest {
         start("a");
     }
 
-    /** Regression: the replica wrote to the removed log, and this failure halted all groups of the node. */
+    /** A write to a removed log would fail, and this failure would halt all groups of the node. */
     @Test
     void aGroupCannotStartWhileItIsRemovedNorBeRemovedWhileItStarts() {
         Replica other = start("other");

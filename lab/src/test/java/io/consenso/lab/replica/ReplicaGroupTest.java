@@ -141,7 +141,7 @@ class ReplicaGroupTest extends ReplicaTest {
         assertThat(groups.await(groups.propose("a", "again")).toLong()).isEqualTo(2);
     }
 
-    /** Regression: writes of the closed replica reached the disk after the next replica was opened on the same log. */
+    /** All writes of a closed replica must reach the disk before the next replica opens the same log. */
     @Test
     void aGroupThatIsClosedAndOpenedAgainAtOnceFindsEverythingThatItWrote() {
         for (long seed = 1; seed <= 20; seed++) {

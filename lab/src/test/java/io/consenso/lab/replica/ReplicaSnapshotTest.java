@@ -339,10 +339,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         assertThat(hooks(behind).restores).isEqualTo(1);
     }
 
-    /**
-     * Regression: the snapshot at index 50 was committed after the fetched one at index 100. The entries between them
-     * were then in neither the log nor a snapshot.
-     */
+    /** Otherwise the entries between the two snapshots would be in neither the log nor a snapshot. */
     @Test
     void aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER);
