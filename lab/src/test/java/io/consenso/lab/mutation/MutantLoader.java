@@ -38,8 +38,16 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public ClassLoader load(Mutant mutant) {
-        return new MutantClassLoader(
-                compilation.compile(mutant.name(), mutant.className(), mutant.applyTo(source(mutant.file()))));
+        return new MutantClassLoader(compilation.compile(mutant.name(), mutant.className(), mutatedSource(mutant)));
+    }
+
+    /**
+     * Returns the source file with this bug. Throws {@link IllegalStateException} if the mutant does not match it.
+     *
+     * @throws UncheckedIOException if the source cannot be read
+     */
+    public String mutatedSource(Mutant mutant) {
+        return mutant.applyTo(source(mutant.file()));
     }
 
     /** Returns a class loader without a bug, for comparison. */

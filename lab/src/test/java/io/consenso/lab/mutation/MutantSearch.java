@@ -128,12 +128,20 @@ public final class MutantSearch {
         return MutantLoader.namesake(classes, TrialProbe.class).apply(SeedProbe.question(engine, seed));
     }
 
+    /** Throws {@link IllegalStateException} if this directed scenario does not exist. */
+    void checkExists(String scenario) {
+        ScenarioProbe.checkExists(qualified(scenario));
+    }
+
     private String scenario(ClassLoader classes, String scenario) {
-        boolean isOfEngine = classes.getResource(
+        return MutantLoader.namesake(classes, ScenarioProbe.class).apply(qualified(scenario));
+    }
+
+    private String qualified(String scenario) {
+        boolean isOfEngine = unchanged.getResource(
                         engine.getPackageName().replace('.', '/') + "/" + scenario.replaceAll("#.*", ".class"))
                 != null;
-        String inPackage = isOfEngine ? engine.getPackageName() : REPLICA_TESTS;
-        return MutantLoader.namesake(classes, ScenarioProbe.class).apply(inPackage + "." + scenario);
+        return (isOfEngine ? engine.getPackageName() : REPLICA_TESTS) + "." + scenario;
     }
 
     private static Duration since(long start) {

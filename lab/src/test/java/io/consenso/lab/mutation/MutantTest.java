@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,30 +34,27 @@ abstract class MutantTest {
     private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
     private static final boolean RANDOM_ALONE = Boolean.getBoolean("consenso.mutants.random");
     private static final int SEEDS_UNCHANGED = 8;
-    private static final Path DOCUMENT = Path.of("..", "docs", "internals", "mutants.md");
     private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
             .map(module -> Path.of("..", module, "src", "main", "java"))
             .toArray(Path[]::new);
 
     private final Class<? extends TestedEngine<?>> engine;
     private final List<Mutant> mutants;
-    private final String heading;
 
     /**
      * @param engine the tested engine; must have a constructor without arguments
      * @param mutants the planted bugs
-     * @param heading the heading of their table in the document
      */
-    MutantTest(Class<? extends TestedEngine<?>> engine, List<Mutant> mutants, String heading) {
+    MutantTest(Class<? extends TestedEngine<?>> engine, List<Mutant> mutants) {
         this.engine = engine;
         this.mutants = mutants;
-        this.heading = heading;
     }
 
     private MutantSearch search() {
         return new MutantSearch(engine, MutantLoader.of(SOURCES), RANDOM_ALONE);
     }
 
+    @Tag("long")
     @Test
     void everyMutantIsCaught() throws Exception {
         List<Mutant> chosen =
@@ -72,7 +70,9 @@ abstract class MutantTest {
         assertThat(outcomes)
                 .isNotEmpty()
                 .allSatisfy(outcome -> assertThat(outcome.isCaught())
-                        .as("%s, %d seeds from %d", outcome.mutant().name(), outcome.seeds(), FIRST_SEED)
+                        .as(
+                                "%s (%s), %d seeds from %d",
+                                outcome.mutant().name(), outcome.mutant().rule(), outcome.seeds(), FIRST_SEED)
                         .isTrue());
     }
 
@@ -87,7 +87,20 @@ abstract class MutantTest {
                 outcome.scenario().map(scenario -> scenario + ": ").orElse("") + outcome.finding());
     }
 
-    /** Finds mutants that no longer match the sources, within seconds. */
+    @Test
+    void everyMutantAppliesToTheSourceAndItsScenarioExists() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        MutantSearch search = search();
+        assertThat(mutants)
+                .allSatisfy(mutant -> assertThatCode(() -> {
+                            loader.mutatedSource(mutant);
+                            mutant.scenario().ifPresent(search::checkExists);
+                        })
+                        .doesNotThrowAnyException());
+    }
+
+    /** Compiles each mutant. */
+    @Tag("long")
     @Test
     void everyMutantFitsTheCode() {
         MutantLoader loader = MutantLoader.of(SOURCES);
@@ -95,6 +108,7 @@ abstract class MutantTest {
                 .allSatisfy(mutant -> assertThatCode(() -> loader.load(mutant)).doesNotThrowAnyException());
     }
 
+    @Tag("long")
     @Test
     void theCodeAsItIsPassesTheSameSeeds() {
         MutantSearch search = search();
@@ -103,6 +117,7 @@ abstract class MutantTest {
         }
     }
 
+    @Tag("long")
     @Test
     void theCodeAsItIsPassesTheDirectedScenarios() {
         MutantSearch search = search();
@@ -116,10 +131,5 @@ abstract class MutantTest {
     @Test
     void namesAreUnique() {
         assertThat(mutants).extracting(Mutant::name).doesNotHaveDuplicates();
-    }
-
-    @Test
-    void theDocumentListsTheMutants() {
-        new MutantTable(DOCUMENT, heading).verify(mutants);
     }
 }

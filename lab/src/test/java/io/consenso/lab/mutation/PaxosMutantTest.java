@@ -7,6 +7,6 @@ import io.consenso.paxos.TestedPaxos;
 /** Tests the bugs of {@link PaxosMutants}. */
 final class PaxosMutantTest extends MutantTest {
     PaxosMutantTest() {
-        super(TestedPaxos.class, PaxosMutants.all(), "## Multi-Paxos");
+        super(TestedPaxos.class, PaxosMutants.all());
     }
 }

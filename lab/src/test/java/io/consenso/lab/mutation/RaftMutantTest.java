@@ -7,6 +7,6 @@ import io.consenso.raft.TestedRaft;
 /** Tests the bugs of {@link RaftMutants}. */
 final class RaftMutantTest extends MutantTest {
     RaftMutantTest() {
-        super(TestedRaft.class, RaftMutants.all(), "## Raft");
+        super(TestedRaft.class, RaftMutants.all());
     }
 }

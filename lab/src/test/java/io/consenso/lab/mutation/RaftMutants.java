@@ -5,7 +5,19 @@ package io.consenso.lab.mutation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs that break the safety rules of Raft, at least one for each rule. */
+/**
+ * Bugs that break the safety rules of Raft, at least one for each rule.
+ *
+ * <p>These changes do no harm, so they are not planted:
+ *
+ * <ul>
+ *   <li>Answers to pre-votes count as votes, or the other way round: their terms differ.
+ *   <li>A learner grants a vote: it may be a voter without knowing it, and a candidate counts only voters.
+ *   <li>A replica votes in a term that has a leader: a majority has already voted for that leader.
+ *   <li>Election timeouts are not random: a refused candidate waits for a random time, which ends split votes.
+ *   <li>{@code match} decreases, or {@code next} is below it: this only causes more messages.
+ * </ul>
+ */
 final class RaftMutants {
     private RaftMutants() {}
 

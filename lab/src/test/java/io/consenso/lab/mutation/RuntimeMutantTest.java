@@ -7,6 +7,6 @@ import io.consenso.raft.TestedRaft;
 /** Tests the bugs of {@link RuntimeMutants} with one engine, because the runtime is the same for all engines. */
 final class RuntimeMutantTest extends MutantTest {
     RuntimeMutantTest() {
-        super(TestedRaft.class, RuntimeMutants.all(), "## Runtime");
+        super(TestedRaft.class, RuntimeMutants.all());
     }
 }

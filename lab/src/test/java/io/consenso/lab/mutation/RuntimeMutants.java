@@ -8,6 +8,16 @@ import java.util.stream.Stream;
 /**
  * Bugs that break the safety rules of the runtime, at least one for each rule: the order of writes, sessions, reads,
  * snapshots and identity.
+ *
+ * <p>These changes do no harm, so they are not planted:
+ *
+ * <ul>
+ *   <li>Replies before a gap in a session are kept: the floor that allows the gap has already removed them.
+ *   <li>A read whose round is lost is not repeated: the engine refuses it after two timeouts, and refused reads are
+ *       repeated.
+ *   <li>A leader proposes while it hands over: the engine refuses the entry, and the leader proposes it again.
+ *   <li>{@code LogTail} keeps truncated entries: the Raft engine reads nothing after the end of its log.
+ * </ul>
  */
 final class RuntimeMutants {
     private RuntimeMutants() {}

@@ -19,14 +19,24 @@ import org.junit.jupiter.api.AfterEach;
 final class ScenarioProbe implements Function<String, String> {
     @Override
     public String apply(String scenario) {
-        int separator = scenario.indexOf('#');
         try {
-            Class<?> type = Class.forName(
-                    scenario.substring(0, separator), true, getClass().getClassLoader());
-            return run(type, method(type, scenario.substring(separator + 1)));
+            return run(type(scenario), method(scenario));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("no scenario " + scenario, e);
         }
+    }
+
+    /** Throws {@link IllegalStateException} if the test does not exist. */
+    static void checkExists(String scenario) {
+        try {
+            method(scenario);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("no scenario " + scenario, e);
+        }
+    }
+
+    private static Class<?> type(String scenario) throws ClassNotFoundException {
+        return Class.forName(scenario.substring(0, scenario.indexOf('#')));
     }
 
     private static String run(Class<?> type, Method method) throws ReflectiveOperationException {
@@ -47,7 +57,9 @@ final class ScenarioProbe implements Function<String, String> {
         }
     }
 
-    private static Method method(Class<?> type, String name) throws NoSuchMethodException {
+    private static Method method(String scenario) throws ReflectiveOperationException {
+        Class<?> type = type(scenario);
+        String name = scenario.substring(scenario.indexOf('#') + 1);
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             for (Method method : at.getDeclaredMethods()) {
                 if (method.getName().equals(name) && method.getParameterCount() == 0) {

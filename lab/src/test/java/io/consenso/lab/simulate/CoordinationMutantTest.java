@@ -3,24 +3,28 @@
 package io.consenso.lab.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
-import io.consenso.lab.mutation.MutantTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Tests {@link RecipeTrial}: it must find each of these bugs in the coordination service within a budget of seeds. */
+/**
+ * Tests {@link RecipeTrial}: it must find each of these bugs in the coordination service within a budget of seeds.
+ * {@code CoordinationClientTest} covers bugs that the trials find rarely, such as a lease that is measured from the
+ * reply, or a grant and a cancellation at the same time on different threads.
+ */
 class CoordinationMutantTest {
     private static final Path SOURCES = Path.of("..", "consensus-coordination", "src", "main", "java");
-    private static final Path DOCUMENT = Path.of("..", "docs", "internals", "mutants.md");
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 60);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
     private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
@@ -117,6 +121,7 @@ class CoordinationMutantTest {
         return new Mutant(name, rule, "io/consenso/coordination/service/" + file + ".java", original, replacement);
     }
 
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> everyMutantIsCaught() {
         MutantLoader loader = MutantLoader.of(SOURCES);
@@ -134,12 +139,17 @@ class CoordinationMutantTest {
                 return;
             }
         }
-        assertThat(BUDGET).as("seeds from %s without a finding", FIRST_SEED).isZero();
+        assertThat(BUDGET)
+                .as("seeds from %s without a finding (%s)", FIRST_SEED, mutant.rule())
+                .isZero();
     }
 
     @Test
-    void theDocumentListsTheMutants() {
-        new MutantTable(DOCUMENT, "## Coordination").verify(MUTANTS);
+    void everyMutantAppliesToTheSource() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        assertThat(MUTANTS)
+                .allSatisfy(mutant ->
+                        assertThatCode(() -> loader.mutatedSource(mutant)).doesNotThrowAnyException());
     }
 
     /** Runs one trial with this seed; the engines alternate. Returns the finding in one line, or an empty text. */
