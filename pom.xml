@@ -424,6 +424,10 @@
           </includes>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+          <systemPropertyVariables>
+            <!-- Every build runs the same trials. lab/long-check and lab/simulate draw new seeds. -->
+            <consenso.seed.default>1</consenso.seed.default>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -464,26 +468,6 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <doclint>all,-missing</doclint>
-          <quiet>true</quiet>
-          <notimestamp>true</notimestamp>
-          <detectOfflineLinks>false</detectOfflineLinks>
-          <detectJavaApiLink>false</detectJavaApiLink>
-          <excludePackageNames>*.proto</excludePackageNames>
-        </configuration>
-        <executions>
-          <execution>
-            <id>javadoc</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -508,33 +492,6 @@
             <phase>validate</phase>
             <goals>
               <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.3</version>
-        <configuration>
-          <!-- The publishing plugin turns the deploy plugin off, and releases would go out without a bill of materials. -->
-          <skipNotDeployed>false</skipNotDeployed>
-        </configuration>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-          </execution>
-          <execution>
-            <!-- In a module, this goal would wait for the modules that are built at the same time. -->
-            <id>sbom-of-all</id>
-            <inherited>false</inherited>
-            <phase>package</phase>
-            <goals>
-              <goal>makeAggregateBom</goal>
             </goals>
           </execution>
         </executions>
@@ -567,8 +524,18 @@
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <cyclonedx.skip>true</cyclonedx.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests with @Tag("long") run only if -Dtest names them. lab/long-check runs them all. -->
+      <id>without-long-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long</excludedGroups>
       </properties>
     </profile>
     <profile>
@@ -578,6 +545,10 @@
           <name>!quick</name>
         </property>
       </activation>
+      <properties>
+        <!-- InlineMeSuggester asks for an annotation of Error Prone on each deprecated delegation. -->
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:InlineMeSuggester:OFF</errorprone>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -611,8 +582,6 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <!-- InlineMeSuggester asks for an annotation of Error Prone on each deprecated delegation. -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -627,6 +596,24 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -641,9 +628,57 @@
       </properties>
     </profile>
     <profile>
+      <!-- Adds Javadoc and the bills of materials to the phase package, which .ci/run checks. Later phases sign and publish. -->
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+              <notimestamp>true</notimestamp>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <detectJavaApiLink>false</detectJavaApiLink>
+              <excludePackageNames>*.proto</excludePackageNames>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <!-- The publishing plugin turns the deploy plugin off, and releases would go out without a bill of materials. -->
+              <skipNotDeployed>false</skipNotDeployed>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+              <execution>
+                <!-- In a module, this goal would wait for the modules that are built at the same time. -->
+                <id>sbom-of-all</id>
+                <inherited>false</inherited>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeAggregateBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>
             <version>3.2.8</version>

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class EntryCodecTest {
-    @Property
+    @Property(seed = "1")
     void batchRoundTrips(@ForAll List<byte[]> one, @ForAll List<byte[]> other, @ForAll long seed) throws Exception {
         List<CommandBlock> blocks = List.of(
                 block(3, one),

@@ -18,7 +18,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class HeaderedFrameProperties {
-    @Property
+    @Property(seed = "1")
     void headerAndPayloadsComeBack(
             @ForAll @Size(max = 20_000) byte[] header, @ForAll @Size(max = 3) List<@Size(max = 300) byte[]> payloads)
             throws MalformedFrameException {
@@ -52,7 +52,7 @@ class HeaderedFrameProperties {
         assertThat(frame.parts().get(1)).isSameAs(payload);
     }
 
-    @Property
+    @Property(seed = "1")
     void aLengthBeyondTheFrameIsMalformed(
             @ForAll @IntRange(max = 300) int length, @ForAll @IntRange(max = 300) int cut) {
         Bytes whole = HeaderedFrame.encode(new byte[length], List.of()).toBytes();

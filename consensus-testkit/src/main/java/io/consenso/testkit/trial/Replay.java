@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record Replay(String command, String seedFlag, String scheduleFlag) {
     private static final String SEED = "consenso.seed";
+    private static final String SEED_DEFAULT = "consenso.seed.default";
     private static final String SEEDS = "consenso.seeds";
     private static final String SCHEDULE = "consenso.schedule";
     private static final long FRESH_MAX = 1L << 40;
@@ -34,7 +35,8 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
     }
 
     static long firstSeed() {
-        return Long.getLong(SEED, ThreadLocalRandom.current().nextLong(FRESH_MAX));
+        return Long.getLong(
+                SEED, Long.getLong(SEED_DEFAULT, ThreadLocalRandom.current().nextLong(FRESH_MAX)));
     }
 
     /** Returns the number of seeds of the system property. Default: one if the first seed is set. */
