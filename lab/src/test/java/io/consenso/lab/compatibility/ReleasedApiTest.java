@@ -1,0 +1,145 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.compatibility;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Compares the public API of the published modules with the lists of the released builds. Never edit a list. This
+ * command writes the lists of a new release from its jars:
+ *
+ * <pre>./mvnw -Dquick -pl lab -am package -Dtest=ReleasedApiTest -Dconsenso.api.release=COMMIT</pre>
+ *
+ * With {@code -Dconsenso.api.build=DIRECTORY} it takes the jars of another checkout.
+ */
+class ReleasedApiTest {
+    static final String PROMISE =
+            "Promise 1: a program written against a released build keeps working in every later one.";
+
+    private static final Path ROOT = Path.of("..");
+    private static final Path RELEASED = Path.of("src/test/resources/released");
+
+    /** The only release with accepted breaks: the next one contradicts it. */
+    private static final String FIRST = "fce074c0";
+
+    private static final Map<String, ApiList> CURRENT = new HashMap<>();
+
+    @BeforeAll
+    static void readTheCurrentApi() throws IOException {
+        String release = System.getProperty("consenso.api.release");
+        if (release != null) {
+            writeLists(Path.of(System.getProperty("consenso.api.build", ROOT.toString())), release);
+        }
+        List<Path> modules = publishedModules(ROOT);
+        try (ApiReader reader = new ApiReader(
+                modules.stream().map(module -> module.resolve("target/classes")).toList())) {
+            for (Path module : modules) {
+                CURRENT.put(name(module), reader.read(module.resolve("target/classes")));
+            }
+        }
+    }
+
+    static List<String> releases() throws IOException {
+        return list(RELEASED, ".*").stream()
+                .filter(release -> Files.isDirectory(release.resolve("api")))
+                .map(ReleasedApiTest::name)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void keepsTheApiOf(String release) throws IOException {
+        List<String> breaks = breaks(release);
+        if (release.equals(FIRST)) {
+            breaks.removeAll(acceptedBreaks());
+        }
+        assertThat(breaks)
+                .withFailMessage(
+                        () -> PROMISE + " These changes break programs of " + release + ":\n  "
+                                + String.join("\n  ", breaks)
+                                + "\nKeep what was released and deprecate it. Give a new method a default, or put it into a new type.")
+                .isEmpty();
+    }
+
+    @Test
+    void acceptsNoBreakThatIsRepaired() throws IOException {
+        List<String> repaired = new ArrayList<>(acceptedBreaks());
+        repaired.removeAll(breaks(FIRST));
+        assertThat(repaired)
+                .as("lines to delete from api-breaks.txt, so that their members are guarded")
+                .isEmpty();
+    }
+
+    @Test
+    void hasTheListsOfAllReleasedModules() throws IOException {
+        assertThat(list(RELEASED.resolve(FIRST + "/api"), ".*")).as(PROMISE).hasSize(7);
+        assertThat(list(RELEASED.resolve("f99a2ee3/api"), ".*")).as(PROMISE).hasSize(9);
+    }
+
+    private static List<String> breaks(String release) throws IOException {
+        List<String> breaks = new ArrayList<>();
+        for (Path file : list(RELEASED.resolve(release).resolve("api"), ".*\\.txt")) {
+            String module = name(file).replace(".txt", "");
+            ApiList current = CURRENT.getOrDefault(module, new ApiList(Map.of()));
+            for (String found : ApiRules.breaks(ApiList.parse(Files.readString(file)), current)) {
+                breaks.add(found.startsWith(ApiList.MODULE) ? module + " " + found : found);
+            }
+        }
+        return breaks;
+    }
+
+    private static List<String> acceptedBreaks() throws IOException {
+        return Files.readAllLines(RELEASED.resolve(FIRST).resolve("api-breaks.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+    }
+
+    private static void writeLists(Path build, String release) throws IOException {
+        List<Path> modules = publishedModules(build);
+        List<Path> jars = new ArrayList<>();
+        for (Path module : modules) {
+            List<Path> found = list(module.resolve("target"), "consensus-.*(?<!-all|-tests|-sources|-javadoc)\\.jar");
+            assertThat(found).as("the jar of %s", module).hasSize(1);
+            jars.add(found.get(0));
+        }
+        Path lists = Files.createDirectories(RELEASED.resolve(release).resolve("api"));
+        try (ApiReader reader = new ApiReader(jars)) {
+            for (int i = 0; i < jars.size(); i++) {
+                Files.writeString(
+                        lists.resolve(name(modules.get(i)) + ".txt"),
+                        reader.read(jars.get(i)).text(),
+                        CREATE_NEW);
+            }
+        }
+    }
+
+    private static List<Path> publishedModules(Path build) throws IOException {
+        return list(build, "consensus-.*|cli").stream()
+                .filter(module -> Files.exists(module.resolve("pom.xml")))
+                .toList();
+    }
+
+    private static List<Path> list(Path directory, String pattern) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> name(file).matches(pattern)).sorted().toList();
+        }
+    }
+
+    private static String name(Path file) {
+        return file.getFileName().toString();
+    }
+}
