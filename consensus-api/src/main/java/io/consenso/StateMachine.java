@@ -8,6 +8,7 @@ package io.consenso;
  *
  * <p><b>Threads.</b> All methods are called one at a time, and each call sees the changes of the previous ones. Only
  * {@link Snapshot#writeTo} runs concurrently. The state machine needs no locks. Other code must not access it.
+ * Successive calls may run on different threads, so do not keep state in a {@code ThreadLocal}.
  *
  * <p><b>Determinism.</b> {@link #apply} must depend only on the state and the command. It must not use a clock, a
  * random source, the iteration order of a hash table or the environment. Time and randomness are part of the

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The clock of an engine. It stands still while the replica sleeps, and runs more slowly while many groups of the node
- * are awake. All groups together so send a limited number of heartbeats. See docs/adr/0023-slow-clocks.md.
+ * are awake. All groups together therefore send a limited number of heartbeats. See docs/many-groups.md.
  *
  * <p>A <em>slowdown</em> of n divides the speed by 2<sup>n</sup>. The leader chooses it and reports it in its frames.
  * Loop lane only.

@@ -64,7 +64,7 @@ final class Proposals {
     private static final class Answers {
         private final List<Pending> commands;
         private final List<Reply> replies;
-        /** Loop lane only. */
+        /** Whether {@code answerLate} has passed the open futures to another thread. Loop lane only. */
         private boolean isRepeated;
 
         private Answers(List<Pending> commands, List<Reply> replies) {

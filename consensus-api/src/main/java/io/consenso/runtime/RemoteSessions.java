@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The sessions that remote clients have opened on this leader. Sends them the results of their commands. Thread-safe.
  *
- * <p>A client opens its session again on each leader. Its nonce so proves that the session is its own, even if the
- * group has lost its log and has given the same id to another one.
+ * <p>A client opens its session again on each leader. Its nonce therefore proves that the session is its own, even if
+ * the group has lost its log and has given the same id to another one.
  */
 final class RemoteSessions {
     private static final int RESULT_OVERHEAD_BYTES = 16;

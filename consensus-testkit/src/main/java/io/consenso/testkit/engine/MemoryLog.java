@@ -94,7 +94,7 @@ public final class MemoryLog implements Log {
         return isHardStateDamaged;
     }
 
-    /** Returns what a full check of the log finds first: the hard state or the first damaged entry, in words. */
+    /** Names the first damaged part for an error message, such as "the hard state" or "entry 7". Empty if none. */
     public Optional<String> firstDamage() {
         if (isHardStateDamaged) {
             return Optional.of("the hard state");

@@ -24,14 +24,14 @@ final class ProposalCounts {
         counts(payload).open++;
     }
 
-    /** Counts a refusal. Returns false if the payload was committed too often. */
+    /** Counts a refusal. Returns false if the payload now has more commits than proposals without a refusal. */
     boolean refused(Bytes payload) {
         Counts of = counts(payload);
         of.open--;
         return of.committed <= of.open;
     }
 
-    /** Counts a commit. Returns false if the payload was committed too often. Checks only commands. */
+    /** Counts a committed command. Returns false if its payload has more commits than proposals without a refusal. */
     boolean committed(Entry entry) {
         if (entry.kind() != Entry.Kind.COMMANDS) {
             return true;

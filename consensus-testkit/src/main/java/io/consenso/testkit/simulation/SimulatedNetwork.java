@@ -257,7 +257,7 @@ public final class SimulatedNetwork {
         link(from, to).fault = change;
     }
 
-    /** Sets a second filter besides that of the test; null removes it. For faults. */
+    /** Sets the filter of an injected fault, which applies in addition to that of the test. Null removes it. */
     public void fault(@Nullable FrameFilter decider) {
         fault = decider;
     }

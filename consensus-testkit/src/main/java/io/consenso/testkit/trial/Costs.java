@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Compares elections, log writes and snapshots with bounds, which are based on 60 seeds with each engine. */
+/** Compares elections, log writes and snapshots with bounds that only a group with needless work exceeds. */
 final class Costs {
     /** Groups that repeat commands without need write them several times. */
     private static final double LOGGED_PER_USEFUL_BYTE = 1.5;
@@ -31,7 +31,7 @@ final class Costs {
     /** In addition to one for each fault. */
     private static final int ELECTIONS = 5;
 
-    /** The maximum was 3. A replica that installs one snapshot after the other never catches up. */
+    /** A replica that installs one snapshot after the other never catches up. */
     private static final int INSTALLATIONS = 6;
 
     /** Sessions store 16 MiB of replies. The rest is for the state machine. */
