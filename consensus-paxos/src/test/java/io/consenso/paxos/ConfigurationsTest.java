@@ -29,6 +29,7 @@ class ConfigurationsTest {
     private final Membership decided = MembershipChange.decide(begun, 10);
     private final Membership completed = MembershipChange.complete(decided, 16);
 
+    /** Source: ScyllaDB issue 7243. */
     @Test
     void p17_newVotersDecideAlphaSlotsAfterTheyWereChosen() {
         configurations.change(begun, 0);

@@ -84,6 +84,7 @@ class FlexibleQuorumTest {
         cluster.runUntil(() -> !cluster.leaders().isEmpty());
     }
 
+    /** Source: Howard, Malkhi and Spiegelman, Flexible Paxos, 2016. */
     @Test
     void quorumsWithoutACommonVoterAreRefusedAtTheStart() {
         EngineCluster<Message> cluster = PaxosClusters.of(

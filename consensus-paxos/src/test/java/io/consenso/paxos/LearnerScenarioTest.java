@@ -97,6 +97,7 @@ class LearnerScenarioTest {
         assertThat(harness.log.epochAt(1)).hasValue(NEW);
     }
 
+    /** Source: frankenpaxos, commit 07badafb. */
     @Test
     void p08_aGapIsRequestedAfterATimeout() {
         EngineHarness harness = new EngineHarness().start();
@@ -184,6 +185,7 @@ class LearnerScenarioTest {
         assertThat(sent(ready, N2, Message.Nack.class)).containsExactly(new Message.Nack(OLD, NEW, 1));
     }
 
+    /** Source: PhxPaxos issue 196. */
     @Test
     void p13_anInstalledSnapshotLeavesThePromiseAndTheVotesAboveIt() {
         long promised = ballot(4, 2);
@@ -293,6 +295,7 @@ class LearnerScenarioTest {
         assertThat(proposed(ready, N2)).containsExactly(entry(2, harness.ballot(), "b"));
     }
 
+    /** Source: OmniPaxos issue 131. */
     @Test
     void p27_theLogIsCompactedAsFarAsAllowedAndNeverBeyondTheSnapshot() {
         EngineHarness harness = new EngineHarness()
@@ -324,7 +327,7 @@ class LearnerScenarioTest {
 
     /**
      * The replica crashed between the snapshot and the compaction. The log may contain lost votes below the snapshot,
-     * and valid votes above it.
+     * and valid votes above it. Source: PhxPaxos issue 33.
      */
     @Test
     void p28_aSnapshotAheadOfTheLogAtStartReplacesWhatIsBelowItOnly() {
@@ -377,6 +380,7 @@ class LearnerScenarioTest {
         assertThat(harness.log.all()).containsExactly(entry(1, NEW, "won"), entry(2, NEW, "b"));
     }
 
+    /** Source: Neo4j pull request 2090. */
     @Test
     void p35_aReplicaAsksAnotherPeerWhenTheAskedOneCrashes() {
         EngineHarness harness = new EngineHarness().start();

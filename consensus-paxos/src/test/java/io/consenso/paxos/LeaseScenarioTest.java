@@ -32,7 +32,10 @@ class LeaseScenarioTest extends LeaseContract<Message> {
         return Message.TakeOver.class;
     }
 
-    /** The reply arrives late. The voter may have sent it just after the heartbeat was sent. */
+    /**
+     * The reply arrives late. The voter may have sent it just after the heartbeat was sent. Source: etcd issue 6005;
+     * TiKV issue 964.
+     */
     @Test
     void p19_aLeaseLastsFromTheTimeWhenTheHeartbeatWasSent() {
         EngineHarness harness = new EngineHarness();

@@ -49,6 +49,7 @@ class MembershipProposerTest {
         return harness.pollAndPersist();
     }
 
+    /** Source: frankenpaxos, commit c521295d. */
     @Test
     void p18_aLeaderProposesInTheSlotsOfNewVotersOnlyAfterTheirPromises() {
         lead();

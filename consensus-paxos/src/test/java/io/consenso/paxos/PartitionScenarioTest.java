@@ -27,7 +27,10 @@ class PartitionScenarioTest {
         }
     }
 
-    /** Quorum loss: the leader reaches only the hub. The hub reaches all replicas. */
+    /**
+     * Quorum loss: the leader reaches only the hub. The hub reaches all replicas. Source: Ng, Haridi and Carbone,
+     * Omni-Paxos, 2023.
+     */
     @Test
     void p23_s09_theHubOfAStarBecomesLeader() {
         EngineCluster<Message> cluster = PaxosClusters.ledByFirst(5);
@@ -134,7 +137,7 @@ class PartitionScenarioTest {
 
     /**
      * The replica has a much higher ballot. The leader, which still reaches a quorum, prepares a higher ballot once and
-     * remains the leader.
+     * remains the leader. Source: a test of TigerBeetle for a partitioned replica with a higher view.
      */
     @Test
     void p24_aReplicaWithAMuchHigherBallotRejoinsTheGroup() {
@@ -178,7 +181,7 @@ class PartitionScenarioTest {
 
     /**
      * All replicas start elections at the same time, repeatedly. All phase 1 requests are delivered before any answer,
-     * which is the worst order.
+     * which is the worst order. Source: Paxos Made Simple, section 2.4; OmniPaxos issue 154.
      */
     @Test
     void p22_simultaneousCandidatesElectOneLeader() {

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
  * Tests promises, ballots and the recovery of earlier proposals with scenarios in which other implementations had bugs.
  */
 class PhaseOneScenarioTest {
-    /** A vote is also a promise. Otherwise a proposer with a lower ballot could win after the vote. */
+    /**
+     * A vote is also a promise. Otherwise a proposer with a lower ballot could win after the vote. Source:
+     * CASSANDRA-17162.
+     */
     @Test
     void p01_acceptingIsAlsoPromising() {
         EngineHarness harness = new EngineHarness().start();
@@ -49,6 +52,7 @@ class PhaseOneScenarioTest {
         assertThat(harness.start().poll().progress().epoch()).isEqualTo(ballot(3, 2));
     }
 
+    /** Source: MyPaxos issue 18. */
     @Test
     void p02_aPromiseForAnEarlierBallotIsNotCounted() {
         EngineHarness harness = new EngineHarness().start();
@@ -97,6 +101,7 @@ class PhaseOneScenarioTest {
                         ballot(2, 3), 2, 1, Long.MAX_VALUE, List.of(entry(3, old, "c")), List.of()));
     }
 
+    /** Source: frankenpaxos, commit c8c5c74b. */
     @Test
     void p07_withoutVotesTheNextSlotFollowsTheChosenOnes() {
         long old = ballot(1, 2);
@@ -126,6 +131,7 @@ class PhaseOneScenarioTest {
         assertThat(proposed(harness.propose("c").poll(), N2)).containsExactly(entry(3, harness.ballot(), "c"));
     }
 
+    /** Source: Paxos Made Simple, section 3. */
     @Test
     void p08_aNewLeaderFillsGapsBetweenVotesWithNoOps() {
         EngineHarness harness = new EngineHarness().start();
@@ -150,7 +156,7 @@ class PhaseOneScenarioTest {
         assertThat(proposed(ready, N2)).containsExactly(noop(1, own), noop(2, own));
     }
 
-    /** The ballot was issued before the crash, and another replica may have promised it. */
+    /** The ballot was issued before the crash, and another replica may have promised it. Source: PhxPaxos issue 145. */
     @Test
     void p10_aBallotIsNotUsedAgainAfterARestart() {
         EngineHarness harness = new EngineHarness().start();
@@ -258,6 +264,7 @@ class PhaseOneScenarioTest {
 
     /**
      * The vote and the request arrive before the same poll. The promise reports the vote, and both wait for one write.
+     * Source: Neon issue 294.
      */
     @Test
     void p31_aPromiseReportsVotesUntilItIsSent() {
@@ -280,6 +287,7 @@ class PhaseOneScenarioTest {
         assertThat(late.persist().isEmpty()).isTrue();
     }
 
+    /** Source: OCons pull request 21. */
     @Test
     void p34_promisesAreMergedBySlot() {
         EngineHarness harness = EngineHarness.ofFive().start();
@@ -324,7 +332,10 @@ class PhaseOneScenarioTest {
         assertThat(proposed(harness.poll(), N2)).startsWith(entry(1, ballot(6, 1), "theirs"));
     }
 
-    /** n2 has the vote that made the value chosen, n3 has nothing, and the proposer n1 is down. */
+    /**
+     * n2 has the vote that made the value chosen, n3 has nothing, and the proposer n1 is down. Source: GigaPaxos,
+     * commit 31d6232.
+     */
     @Test
     void p26_aVoteContainsTheValue() {
         EngineCluster<Message> cluster = PaxosClusters.ledByFirst(3);
@@ -365,7 +376,7 @@ class PhaseOneScenarioTest {
 
     /**
      * Ballots, promises and votes are on disk before they are sent. The leader's own vote counts only when it is on
-     * disk.
+     * disk. Source: Michael et al., Recovering Shared Objects Without Stable Storage, 2017.
      */
     @Test
     void p09_ballotsPromisesAndVotesAreDurableBeforeTheyAreSent() {
@@ -406,6 +417,7 @@ class PhaseOneScenarioTest {
         assertThat(n2.epoch()).isEqualTo(Ballot.ZERO);
     }
 
+    /** Source: Paxos Made Live. */
     @Test
     void p09_aPromiseAndAVoteAreKeptThroughACrash() {
         long low = ballot(1, 2);
@@ -426,7 +438,7 @@ class PhaseOneScenarioTest {
 
     /**
      * The runtime halts after a failed write. Until then, the engine must not send the promise, even if it is polled
-     * again.
+     * again. Source: rostam issue 94.
      */
     @Test
     void p30_aPromiseThatIsNeverReportedDurableIsNeverSent() {

@@ -45,6 +45,7 @@ class PhaseTwoScenarioTest {
         assertThat(harness.chosen()).isEqualTo(1);
     }
 
+    /** Source: dancres/paxos, commit 6e6e3b2. */
     @Test
     void p04_aRepeatedVoteIsCountedOnce() {
         EngineHarness harness = EngineHarness.ofFive().lead();
@@ -196,7 +197,10 @@ class PhaseTwoScenarioTest {
         }
     }
 
-    /** The replica votes under two ballots before one poll. It answers each leader only about that leader's ballot. */
+    /**
+     * The replica votes under two ballots before one poll. It answers each leader only about that leader's ballot.
+     * Source: GigaPaxos, commit fb4b38f.
+     */
     @Test
     void p25_aVoteIsSentToItsProposerAndNotToTheCurrentLeader() {
         EngineHarness harness = new EngineHarness().start();
@@ -242,6 +246,7 @@ class PhaseTwoScenarioTest {
         assertThat(ready.progress().epoch()).isZero();
     }
 
+    /** Source: OmniPaxos issue 156. */
     @Test
     void p32_membersMayHaveAnyNames() {
         PeerId six = PeerId.of("6");

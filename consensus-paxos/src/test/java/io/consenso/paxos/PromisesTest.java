@@ -78,6 +78,7 @@ class PromisesTest {
         assertThat(promises.evidence().get(6L)).isEqualTo(entry(6, HIGH, "new"));
     }
 
+    /** Source: Paxos Made Simple, section 2.2. */
     @Test
     void theHighestBallotOfAllAcceptorsCountsWhicheverComesFirst() {
         promises.add(N1, piece(5, Long.MAX_VALUE, entry(5, HIGH, "new"), entry(6, LOW, "old")));

@@ -35,7 +35,7 @@ class ReadScenarioTest {
 
     /**
      * One voter has voted for an entry that may or may not be chosen. A reader that sees the vote must wait, because
-     * the next reader may not see it.
+     * the next reader may not see it. Source: CASSANDRA-12126.
      */
     @Test
     void p20_aQuorumReadWaitsUntilTheVotesThatItSawAreChosen() {
@@ -132,7 +132,7 @@ class ReadScenarioTest {
 
     /**
      * The promises may report a vote for an entry that was chosen and acknowledged. The leader must wait until this
-     * entry is committed.
+     * entry is committed. Source: PhxPaxos issue 112.
      */
     @Test
     void p21_aNewLeaderServesNoReadBeforeEarlierProposalsAreChosen() {

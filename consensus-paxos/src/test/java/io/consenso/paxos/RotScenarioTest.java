@@ -37,6 +37,7 @@ class RotScenarioTest {
         return new Message.Promise(ballot, 0, 1, Long.MAX_VALUE, records, slots);
     }
 
+    /** Source: Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, 2018. */
     @Test
     void p29_aDamagedVoteIsReportedAsDamaged() {
         EngineHarness harness =

@@ -102,6 +102,7 @@ class MembershipScenarioTest {
         assertThat(harness.poll().progress().membership().change()).isPresent();
     }
 
+    /** Source: RedisRaft issue 17. */
     @Test
     void r11_s39_theChangeOfADeposedLeaderIsUndoneWithItsEntry() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
@@ -116,6 +117,7 @@ class MembershipScenarioTest {
         assertThat(cluster.replicas()).allMatch(replica -> membership(replica).equals(before));
     }
 
+    /** Source: a test of etcd for the removal of a leader. */
     @Test
     void r12_s37_aLeaderThatRemovesItselfHandsOver() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
@@ -131,6 +133,7 @@ class MembershipScenarioTest {
         assertThat(leader.appliedPayloads()).containsExactly("a");
     }
 
+    /** Source: Ongaro, dissertation, section 4.3. */
     @Test
     void r12_s40_aNewLeaderCompletesAJointChange() {
         EngineCluster<Message> cluster = joint();
@@ -280,6 +283,7 @@ class MembershipScenarioTest {
         cluster.runUntil(() -> cluster.leaders().size() == 1);
     }
 
+    /** Source: canonical/raft issue 250; SwarmKit issue 238. */
     @Test
     void r38_s32_aChangeWhileASnapshotIsInstalled() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
@@ -301,7 +305,10 @@ class MembershipScenarioTest {
         cluster.runUntil(() -> membership(cluster.n(3)).voters().equals(Set.of(N1, N3, N4)));
     }
 
-    /** With four voters, two are no majority, although they are one of the three before the change. */
+    /**
+     * With four voters, two are no majority, although they are one of the three before the change. Source: Ongaro,
+     * dissertation, chapter 4.
+     */
     @Test
     void s13_aChangeFromThreeToFourVotersNeedsThree() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
@@ -314,6 +321,7 @@ class MembershipScenarioTest {
         assertThat(cluster.n(1).commit()).isLessThan(membership(cluster.n(1)).index());
     }
 
+    /** Source: openraft issue 1796. */
     @Test
     void s16_aCandidateNeedsBothMajoritiesDuringAJointChange() {
         EngineCluster<Message> cluster = joint();
@@ -330,6 +338,7 @@ class MembershipScenarioTest {
         cluster.runUntil(() -> cluster.leaders().size() == 1);
     }
 
+    /** Source: openraft issue 1808. */
     @Test
     void s33_aSnapshotReplacesAnUncommittedMembership() {
         EngineHarness harness = new EngineHarness().start();
@@ -341,7 +350,7 @@ class MembershipScenarioTest {
         assertThat(harness.poll().progress().membership()).isEqualTo(THREE);
     }
 
-    /** The removed voter has acknowledged the joint membership only. */
+    /** The removed voter has acknowledged the joint membership only. Source: openraft issue 1802. */
     @Test
     void s34_entriesCommitWithoutARemovedVoter() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(2);
@@ -354,7 +363,10 @@ class MembershipScenarioTest {
         assertThat(cluster.n(1).isLeader()).isTrue();
     }
 
-    /** Two of three voters know that n3 is a voter now. One of them fails, so the vote of n3 is needed. */
+    /**
+     * Two of three voters know that n3 is a voter now. One of them fails, so the vote of n3 is needed. Source: etcd
+     * issue 10998.
+     */
     @Test
     void s38_aLearnerVotesBeforeItKnowsThatItIsAVoter() {
         EngineCluster<Message> cluster = RaftClusters.ledByFirst(2);

@@ -40,7 +40,10 @@ class ReplicaClockTest extends EngineTest {
     private long pausedNanos;
     private long resumedAt;
 
-    /** The process is paused just after the replica has read its clock. Then a query and a message arrive. */
+    /**
+     * The process is paused just after the replica has read its clock. Then a query and a message arrive. Source:
+     * YugabyteDB issue 16; etcd issue 20418.
+     */
     @Test
     void s46_anInputThatArrivesDuringAPauseIsNotProcessedWithTheTimeBeforeThePause() throws IOException {
         Node node = Node.start(new Receiving(process.transport()), self -> process.storage(), new PausingHost());

@@ -141,6 +141,7 @@ class ReplicaFaultTest extends ReplicaTest {
         assertThat(broken).isPositive();
     }
 
+    /** Source: Rebello et al., Can Applications Recover from fsync Failures?, 2020. */
     @Test
     void s50_aFailedWriteOfTheLogHaltsTheReplicaAndIsNotTriedAgain() {
         for (boolean onLeader : new boolean[] {true, false}) {
@@ -208,6 +209,7 @@ class ReplicaFaultTest extends ReplicaTest {
         }
     }
 
+    /** Source: Chandra, Griesemer and Redstone, Paxos Made Live, 2007. */
     @Test
     void s41_aReplicaThatRestartsWithAnEmptyDiskWaitsAndItsVotesDoNotCount() {
         for (long seed = 1; seed <= 10; seed++) {
@@ -252,6 +254,7 @@ class ReplicaFaultTest extends ReplicaTest {
         }
     }
 
+    /** Source: Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, 2018. */
     @Test
     void s49_aReplicaWithADamagedVoteRecordDoesNotStartAndTheOthersContinue() {
         for (long seed = 1; seed <= 5; seed++) {
@@ -271,7 +274,7 @@ class ReplicaFaultTest extends ReplicaTest {
 
     /**
      * The links of one node after the other are blocked, and released in a different order. The delayed messages then
-     * arrive late and all at once.
+     * arrive late and all at once. Source: the swizzle-clogging of FoundationDB.
      */
     @Test
     void s55_nodesThatAreCloggedOneAfterTheOtherComeBackAndLoseNothing() {

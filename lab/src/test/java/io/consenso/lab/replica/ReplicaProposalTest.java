@@ -334,6 +334,7 @@ class ReplicaProposalTest extends ReplicaTest {
         assertThat(Duration.ofNanos(simulation.now() - before)).isLessThan(Duration.ofMillis(5));
     }
 
+    /** Source: GigaPaxos, commit 3918f87. */
     @Test
     void r33_aCommandIsAppliedOnceWhenItsLeaderFailsBeforeTheAnswer() {
         for (long seed = 1; seed <= 10; seed++) {
@@ -376,6 +377,7 @@ class ReplicaProposalTest extends ReplicaTest {
         }
     }
 
+    /** Source: Ongaro, dissertation, section 6.3. */
     @Test
     void s44_aRetryAfterFailOverMeetsTheSessionThatTheNewLeaderHasFromASnapshot() {
         options.trailingEntries(0);
@@ -423,6 +425,7 @@ class ReplicaProposalTest extends ReplicaTest {
         assertThat(texts(leader)).hasSize(23).doesNotHaveDuplicates();
     }
 
+    /** Source: Ongaro, dissertation, section 6.3. */
     @Test
     void s45_anIdleSessionExpiresByLogTimeAndTheNextCommandOpensANewOneAndIsAppliedOnce() {
         options.sessionTtl(Duration.ofMinutes(1));

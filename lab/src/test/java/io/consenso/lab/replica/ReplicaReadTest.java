@@ -88,6 +88,7 @@ class ReplicaReadTest extends ReplicaTest {
         }
     }
 
+    /** Source: RedisRaft issue 22. */
     @Test
     void s06_aReadRightAfterARestartSeesEverythingAcknowledgedBefore() {
         for (int size : new int[] {1, 3}) {

@@ -180,7 +180,10 @@ class ReplicaSnapshotTest extends ReplicaTest {
         }
     }
 
-    /** A single transfer sends the snapshot 1.2 to 2.7 times, depending on which frames are lost. */
+    /**
+     * A single transfer sends the snapshot 1.2 to 2.7 times, depending on which frames are lost. Source: Camunda issue
+     * 10180.
+     */
     @Test
     void aReplicaFarBehindCatchesUpBySnapshotInPiecesOverALossyLink() {
         assertThat(LongStream.rangeClosed(1, 8)
@@ -369,7 +372,10 @@ class ReplicaSnapshotTest extends ReplicaTest {
         }
     }
 
-    /** S36: the second snapshot replaced the first one before the state machine had restored it. */
+    /**
+     * A second snapshot must not replace the first one before the state machine has restored it. Source: etcd issue
+     * 18055; RedisRaft issue 33.
+     */
     @Test
     void s36_aSnapshotIsRestoredBeforeTheNextIsFetched() {
         options.trailingEntries(0).snapshotEvery(1 << 30, 1 << 30, NEVER);

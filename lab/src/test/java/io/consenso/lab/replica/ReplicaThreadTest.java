@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which tasks a replica allows to run on the calling thread (ADR 0014). {@code SystemHostTest} tests that an idle
+ * Tests which tasks a replica allows to run on the calling thread. {@code SystemHostTest} tests that an idle
  * lane then uses this thread.
  */
 class ReplicaThreadTest extends ReplicaTest {
