@@ -81,6 +81,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <gson.version>2.15.0</gson.version>
     <jedis.version>8.0.2</jedis.version>
+    <xz.version>1.12</xz.version>
     <!-- The last version that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -219,6 +220,11 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
