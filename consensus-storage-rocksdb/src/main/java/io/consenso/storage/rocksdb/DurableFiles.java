@@ -17,7 +17,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /** File operations whose result survives a power failure. */
-final class DurableFiles {
+public final class DurableFiles {
     private DurableFiles() {}
 
     /** Replaces the content of the file. After a crash the file has either the old or the new content. */
@@ -31,10 +31,9 @@ final class DurableFiles {
     }
 
     /**
-     * Renames the file and replaces an existing one. Both must be in the same directory, and the content must be synced
-     * already.
+     * Renames the file, replaces an existing one, and makes the new name durable. The content must be synced already.
      */
-    static void rename(Path from, Path to) throws IOException {
+    public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncParent(to);
     }
@@ -43,7 +42,7 @@ final class DurableFiles {
      * Creates the directory and its missing parents, durably. An existing directory is synced too, because the process
      * that created it may have crashed before that.
      */
-    static void createDirectories(Path directory) throws IOException {
+    public static void createDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
@@ -62,7 +61,7 @@ final class DurableFiles {
     }
 
     /** Makes the name of this file or directory durable, by a sync of its parent. */
-    static void syncParent(Path child) throws IOException {
+    public static void syncParent(Path child) throws IOException {
         Path parent = child.toAbsolutePath().getParent();
         if (parent != null) {
             syncDirectory(parent);
@@ -70,7 +69,7 @@ final class DurableFiles {
     }
 
     /** Makes the names in the directory durable. */
-    static void syncDirectory(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             force(channel, directory);
         }
@@ -89,7 +88,8 @@ final class DurableFiles {
         }
     }
 
-    static void deleteTree(Path root) throws IOException {
+    /** Deletes the file, or the directory with its content, if it exists. Does not sync. */
+    public static void deleteTree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

@@ -14,15 +14,21 @@ import java.util.zip.CRC32C;
 /**
  * The cluster and the peer that a directory belongs to. Stored as text in the file {@code STORAGE}.
  *
+ * @param format the format of the directory
  * @param clusterId the cluster
  * @param self the peer
  * @param storageId a random number, chosen when the directory was created
  * @param incarnation how many times the storage has been opened; 0 until it has been opened completely for the first
  *     time
  */
-record Identity(String clusterId, PeerId self, long storageId, long incarnation) {
+record Identity(int format, String clusterId, PeerId self, long storageId, long incarnation) {
     static final int FORMAT = 2;
     private static final String FILE = "STORAGE";
+
+    /** Creates an identity in the current format. */
+    Identity(String clusterId, PeerId self, long storageId, long incarnation) {
+        this(FORMAT, clusterId, self, storageId, incarnation);
+    }
 
     /** Reads the identity. Returns empty if the directory has none. */
     static Optional<Identity> read(Path directory) throws IOException {
@@ -38,12 +44,13 @@ record Identity(String clusterId, PeerId self, long storageId, long incarnation)
         DurableFiles.replace(directory.resolve(FILE), text().getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the identity with this incarnation, in the current format. */
     Identity withIncarnation(long number) {
         return new Identity(clusterId, self, storageId, number);
     }
 
     private String text() {
-        String body = "consenso-storage " + FORMAT + "\ncluster " + clusterId + "\npeer " + self + "\nstorage "
+        String body = "consenso-storage " + format + "\ncluster " + clusterId + "\npeer " + self + "\nstorage "
                 + Long.toHexString(storageId) + "\nincarnation " + incarnation + "\n";
         return body + "crc32c " + checksum(body) + "\n";
     }
@@ -56,10 +63,11 @@ record Identity(String clusterId, PeerId self, long storageId, long incarnation)
         List<String> lines = text.lines().toList();
         // The version comes first: a newer format may have other lines.
         int format = Integer.parseInt(field(directory, lines, 0, "consenso-storage"));
-        if (format != FORMAT) {
+        if (format < 1 || format > FORMAT) {
             throw new UnusableStorageException(directory, "expected format version " + FORMAT + ", found " + format);
         }
         return new Identity(
+                format,
                 field(directory, lines, 1, "cluster"),
                 PeerId.of(field(directory, lines, 2, "peer")),
                 Long.parseUnsignedLong(field(directory, lines, 3, "storage"), 16),

@@ -71,7 +71,8 @@ public final class RocksStorage implements Storage {
 
     private record Group(RocksLog log, SnapshotDirectory snapshots) {}
 
-    private RocksStorage(Path directory, PeerId self, RocksOptions options, Resources resources) throws IOException {
+    private RocksStorage(Path directory, PeerId self, RocksOptions options, long incarnationMin, Resources resources)
+            throws IOException {
         this.directory = directory;
         this.options = options;
         this.resources = resources;
@@ -83,7 +84,7 @@ public final class RocksStorage implements Storage {
         table = new LogTable(database);
         List<Segment> segments = SegmentPool.list(opening.journal());
         Recovery.Found recovered = recover(new Recovery(directory, found, database, table), segments);
-        identity = found.withIncarnation(recovered.nextIncarnation(found));
+        identity = found.withIncarnation(Math.max(incarnationMin, recovered.nextIncarnation(found)));
         space = new FreeSpace(self + ": the disk of " + directory, DiskReserve.of(directory, options.freeBytesMin()));
         SegmentPool pool = resources.add(new SegmentPool(
                 opening.journal(),
@@ -109,7 +110,8 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Opens the directory of this peer, and creates it if it does not exist.
+     * Opens the directory of this peer, and creates it if it does not exist. Migrates a directory of an older format,
+     * which needs free space for a copy of its data.
      *
      * @throws UnusableStorageException if the directory belongs to another peer or cluster, is open already, or is
      *     damaged
@@ -117,9 +119,21 @@ public final class RocksStorage implements Storage {
      */
     public static RocksStorage open(Path directory, PeerId self, RocksOptions options) throws IOException {
         DurableFiles.createDirectories(directory);
+        return open(directory, self, options, 1);
+    }
+
+    /** Creates an empty storage with this identity in a new directory. */
+    static RocksStorage create(Path directory, Identity identity, RocksOptions options) throws IOException {
+        DurableFiles.createDirectories(directory);
+        identity.withIncarnation(0).write(directory);
+        return open(directory, identity.self(), options, identity.incarnation());
+    }
+
+    private static RocksStorage open(Path directory, PeerId self, RocksOptions options, long incarnationMin)
+            throws IOException {
         Resources resources = new Resources();
         try {
-            return new RocksStorage(directory.toRealPath(), self, options, resources);
+            return new RocksStorage(directory.toRealPath(), self, options, incarnationMin, resources);
         } catch (Throwable t) {
             try {
                 resources.close();
@@ -146,10 +160,17 @@ public final class RocksStorage implements Storage {
         return open(directory, self, options);
     }
 
-    /** Opens the directory of any peer and cluster, for tools. Throws {@link IOException} if it is no storage. */
+    /**
+     * Opens the directory of any peer and cluster, for tools. Throws {@link IOException} if it is no storage, or if it
+     * needs a migration, which cannot be undone.
+     */
     public static RocksStorage openExisting(Path directory) throws IOException {
         Identity found = Identity.read(directory)
                 .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
+        if (found.format() < Identity.FORMAT) {
+            throw new UnusableStorageException(
+                    directory, "it has format " + found.format() + "; start its node with this build to migrate it");
+        }
         return open(
                 directory,
                 found.self(),

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.PeerId;
+import io.consenso.storage.rocksdb.migration.Migration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,10 @@ final class StorageOpening {
         log = directory.resolve("log");
     }
 
-    /** Reads and checks the directory's identity, or creates it. Call this with the directory's lock held. */
+    /**
+     * Reads and checks the directory's identity, or creates it. Migrates a directory of an older format. Call this with
+     * the directory's lock held.
+     */
     Identity identify() throws IOException {
         Optional<Identity> found = Identity.read(directory);
         // A killed process may have left an identity file whose name is not durable.
@@ -49,7 +53,22 @@ final class StorageOpening {
         if (identity.incarnation() == 0) {
             return startOver(identity);
         }
-        return identity;
+        Migration migration = new Migration(directory, identity.storageId());
+        if (identity.format() < Identity.FORMAT) {
+            migrate(migration, identity);
+        }
+        migration.finish();
+        return identity.withIncarnation(identity.incarnation());
+    }
+
+    private void migrate(Migration migration, Identity old) throws UnusableStorageException {
+        NativeLibrary.load();
+        RocksOptions durable = options.toBuilder().fsync(true).build();
+        try {
+            migration.run(old.incarnation(), copy -> RocksStorage.create(copy, old, durable));
+        } catch (IOException e) {
+            throw new UnusableStorageException(directory, String.valueOf(e.getMessage()), e);
+        }
     }
 
     private void check(String what, String expected, String found) throws UnusableStorageException {

@@ -140,13 +140,12 @@ final class OpeningTest {
                 .hasMessageContaining("expected that of cluster 'other', found that of 'default'");
     }
 
-    /** Version 1 had no journal. */
     @Test
-    void refusesAnotherFormat() throws IOException {
+    void refusesAnUnknownFormat() throws IOException {
         openAndClose();
         Path file = directory.resolve("STORAGE");
         String text = Files.readString(file);
-        for (int format : new int[] {1, 3}) {
+        for (int format : new int[] {0, 3}) {
             String body = text.substring(0, text.lastIndexOf("crc32c"))
                     .replace("consenso-storage 2", "consenso-storage " + format);
             String checksum = Integer.toHexString(Bytes.ofUtf8(body).crc32c());
