@@ -6,7 +6,7 @@ package io.consenso;
  * What a replica understands, or what all members of a group understand. A group starts with {@link #FIRST}. Its version
  * rises when all members support a higher one, and never sinks.
  *
- * @param library the formats of Consenso itself, from 1
+ * @param library the formats of Consenso itself, from 1; see {@code ReplicaOptions.libraryVersion}
  * @param application the commands and snapshots of the application, from 1; see {@code ReplicaOptions.version}
  */
 public record Version(int library, int application) {

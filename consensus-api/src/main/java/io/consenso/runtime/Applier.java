@@ -129,6 +129,13 @@ final class Applier {
         Version before = version;
         version = before.union(to);
         changedAt = atIndex;
+        if (version.library() > before.library()) {
+            LOG.info(
+                    "{}: the group has version {} of the library from entry {} on",
+                    parts.name(),
+                    version.library(),
+                    atIndex);
+        }
         if (version.application() > before.application()) {
             LOG.info(
                     "{}: the group has version {} of the application from entry {} on",
@@ -271,7 +278,8 @@ final class Applier {
     SnapshotHeader capture() {
         SnapshotHeader.Builder header = sessions.capture().toBuilder()
                 .setStyle(replication.style())
-                .setChangedAt(execution.isPresent() ? changedAt : 0);
+                .setChangedAt(execution.isPresent() ? changedAt : 0)
+                .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(parts.options(), version));
         if (!version.equals(Version.FIRST)) {
             header.setVersion(EntryCodec.toProto(version));
         }

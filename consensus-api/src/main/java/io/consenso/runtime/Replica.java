@@ -680,7 +680,7 @@ public final class Replica implements AutoCloseable {
             ReplicaHost host = new ReplicaHost(node.host());
             Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
             Version version = witnesses.contains(node.self())
-                    ? VersionAgreement.supportedByWitness()
+                    ? VersionAgreement.supportedByWitness(options)
                     : VersionAgreement.supported(options);
             return new Parts(node, group, host, options, version, formWithout, replaceLostStorage, callbacks);
         }

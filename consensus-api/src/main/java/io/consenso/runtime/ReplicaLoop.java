@@ -138,7 +138,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         transfer = new LeadershipTransfer(parts, space);
         formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
         members.ifPresent(formation::follow);
-        versions = new VersionAgreement(parts.self(), parts.version());
+        versions = new VersionAgreement(parts.self(), parts.version(), parts.options());
         changes = new MembershipRequests(parts, log.stored(), formation, setup.engine(), versions, apply::version);
         boolean mayPause = setup.engine().mayPause();
         long now = parts.host().nanoTime();

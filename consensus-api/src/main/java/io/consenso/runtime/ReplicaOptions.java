@@ -109,6 +109,14 @@ public final class ReplicaOptions {
         return set.version;
     }
 
+    public int libraryVersion() {
+        return set.libraryVersion;
+    }
+
+    public boolean compressSnapshots() {
+        return set.compressSnapshots;
+    }
+
     public Duration sleepAfter() {
         return set.sleepAfter;
     }
@@ -138,6 +146,8 @@ public final class ReplicaOptions {
         private long cacheBytes = 16L << 20;
         private List<PeerId> preferredLeaders = List.of();
         private int version = 1;
+        private int libraryVersion = Format.NEWEST;
+        private boolean compressSnapshots;
         private Duration sleepAfter = Duration.ofSeconds(15);
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
@@ -281,6 +291,27 @@ public final class ReplicaOptions {
         }
 
         /**
+         * Sets the newest version of Consenso's own formats that this replica accepts. While one member is held at 1,
+         * the group uses no newer format, and every member can return to a build that supports only version 1. The
+         * replica does not start if its group already has a higher version. Default: the newest of this build, 2.
+         */
+        public Builder libraryVersion(int newest) {
+            libraryVersion = newest;
+            return this;
+        }
+
+        /**
+         * Sets whether this replica compresses the state in its snapshots, and so in transfers and backups. This costs
+         * CPU time while a snapshot is written or restored. It begins when the group has version 2 of the library. A
+         * leader with this setting raises the version as soon as all members support it, see {@link #libraryVersion};
+         * older builds then refuse to start. Set the same on all members. Default: false.
+         */
+        public Builder compressSnapshots(boolean compresses) {
+            compressSnapshots = compresses;
+            return this;
+        }
+
+        /**
          * Sets how long a group must be idle before its replicas sleep. They then exchange no messages and use no CPU
          * time, until a request arrives or the connection to the leader ends. Groups with leases never sleep. Default:
          * 15 s.
@@ -330,6 +361,10 @@ public final class ReplicaOptions {
             requirePositive("snapshotBytesPerSecond", snapshotBytesPerSecond);
             requirePositive("cacheBytes", cacheBytes);
             requirePositive("version", version);
+            if (libraryVersion < 1 || libraryVersion > Format.NEWEST) {
+                throw new IllegalArgumentException(
+                        "libraryVersion must be from 1 to " + Format.NEWEST + ", is " + libraryVersion);
+            }
             requirePositive("sleepAfter", sleepAfter.toNanos());
             requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
             return new ReplicaOptions(copy());

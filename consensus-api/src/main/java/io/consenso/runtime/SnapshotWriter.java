@@ -78,7 +78,7 @@ final class SnapshotWriter {
         try (SnapshotStore.Writing writing = store.create(meta)) {
             OutputStream out = new BufferedOutputStream(writing.out(), BUFFER_BYTES);
             header.writeDelimitedTo(out);
-            state.writeTo(out);
+            SnapshotCodec.writeState(header, state, out);
             out.flush();
             boolean isNewest = isNewest(meta);
             if (isNewest) {

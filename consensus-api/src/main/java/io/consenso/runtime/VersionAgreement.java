@@ -14,18 +14,16 @@ import java.util.TreeSet;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
- * When all members support a higher version than the group has, the leader proposes an entry that raises it. Loop lane
- * only.
+ * When all members support a higher version than the group has, the leader proposes an entry that raises it. The version
+ * of the library rises only as far as the leader's options ask for a {@link Format}, because a rise ends the way back to
+ * older builds. Loop lane only.
  */
 final class VersionAgreement {
-    /**
-     * The version of the formats of this build. Increase it with each new kind of entry, field or message that an older
-     * build would misunderstand, and use the new format only if the group's version allows it.
-     */
-    static final int LIBRARY = 1;
-
     private final PeerId self;
+
+    /** The version that this replica supports, without the formats that its options do not ask for. */
     private final Version own;
+
     private final Map<PeerId, Version> supported = new HashMap<>();
 
     /** The highest version that this leader has proposed. */
@@ -36,9 +34,9 @@ final class VersionAgreement {
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
-    VersionAgreement(PeerId self, Version own) {
+    VersionAgreement(PeerId self, Version highest, ReplicaOptions options) {
         this.self = self;
-        this.own = own;
+        own = highest.common(new Version(Format.wantedBy(options), highest.application()));
     }
 
     /**
@@ -48,8 +46,14 @@ final class VersionAgreement {
     static void requireSupported(Version group, Version own) {
         if (!own.includes(group)) {
             throw new IllegalArgumentException("the group uses " + describe(group) + ", but this build only supports "
-                    + describe(own) + "; start this replica with the newer build");
+                    + describe(own) + "; start this replica with " + remedy(group, own));
         }
+    }
+
+    private static String remedy(Version group, Version supported) {
+        return group.library() > supported.library()
+                ? "a build and a libraryVersion that support it"
+                : "the newer build";
     }
 
     private static String describe(Version version) {
@@ -61,13 +65,13 @@ final class VersionAgreement {
      * Returns the version that a witness of this build supports. It understands all versions of the application, because it
      * stores no commands.
      */
-    static Version supportedByWitness() {
-        return new Version(LIBRARY, Integer.MAX_VALUE);
+    static Version supportedByWitness(ReplicaOptions options) {
+        return new Version(options.libraryVersion(), Integer.MAX_VALUE);
     }
 
     /** Returns the version that a replica of this build with these options supports. */
     static Version supported(ReplicaOptions options) {
-        return new Version(LIBRARY, options.version());
+        return new Version(options.libraryVersion(), options.version());
     }
 
     /** Records the version that a peer has reported. */
@@ -145,7 +149,7 @@ final class VersionAgreement {
             Version version = supported.get(peer);
             if (version != null && !version.includes(needed)) {
                 return Optional.of("the group uses " + describe(needed) + ", but " + peer + " only supports "
-                        + describe(version) + "; start it with the newer build");
+                        + describe(version) + "; start it with " + remedy(needed, version));
             }
         }
         return Optional.empty();

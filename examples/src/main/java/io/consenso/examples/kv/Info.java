@@ -64,6 +64,7 @@ final class Info {
         fields.put("applied_index", status.appliedIndex());
         fields.put("snapshot_index", status.snapshotIndex());
         fields.put("version", status.version().application());
+        fields.put("library_version", status.version().library());
         fields.put("voters", names(status.membership().voters()));
         fields.put("witnesses", names(status.membership().witnesses()));
         fields.put("learners", names(status.membership().learners()));

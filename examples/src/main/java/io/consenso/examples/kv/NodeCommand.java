@@ -71,6 +71,16 @@ final class NodeCommand implements Callable<Integer> {
     private Long trailingEntries;
 
     @Option(
+            names = "--compress-snapshots",
+            description = "Compress snapshots once all nodes can read them. Older builds then refuse to start.")
+    private boolean compressSnapshots;
+
+    @Option(
+            names = "--library-version",
+            description = "Accept no newer formats than this version, so that the nodes can return to an older build.")
+    private int libraryVersion = ReplicaOptions.defaults().libraryVersion();
+
+    @Option(
             names = "--supported-version",
             defaultValue = "1",
             hidden = true,
@@ -172,6 +182,8 @@ final class NodeCommand implements Callable<Integer> {
                         defaults.snapshotInterval())
                 .trailingEntries(trailingEntries == null ? defaults.trailingEntries() : trailingEntries)
                 .version(supportedVersion)
+                .libraryVersion(libraryVersion)
+                .compressSnapshots(compressSnapshots)
                 .servesClients(true)
                 // The longest request must fit, with the lengths of its words.
                 .commandBytesMax(KvStore.VALUE_BYTES_MAX + (1 << 20))

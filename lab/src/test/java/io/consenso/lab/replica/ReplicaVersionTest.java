@@ -124,7 +124,7 @@ class ReplicaVersionTest extends ReplicaTest {
             assertThat(cluster.halted().get(old))
                     .hasMessage(
                             "the group uses version 2 of the application and version 1 of the library, but this build "
-                                    + "only supports version 1 of the application and version 1 of the library; start this "
+                                    + "only supports version 1 of the application and version 2 of the library; start this "
                                     + "replica with the newer build");
             propose(leader, "without it");
             restartAs(old, 2);

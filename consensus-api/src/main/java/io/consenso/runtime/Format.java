@@ -1,0 +1,53 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.Version;
+import java.util.Arrays;
+import java.util.function.Predicate;
+
+/**
+ * The formats that an older build would misread, each with the {@linkplain Version#library() version of the library}
+ * that added it. A replica writes a format only if {@link #isWritten} says so, and reads the earlier formats for good.
+ * The number of a released format never changes; a new format gets the next one.
+ */
+enum Format {
+    /** The state in a snapshot is a zlib stream. */
+    COMPRESSED_SNAPSHOTS(2, ReplicaOptions::compressSnapshots);
+
+    /** The highest version of the library that this build supports. */
+    static final int NEWEST = highest(format -> true);
+
+    private final int library;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    private final Predicate<ReplicaOptions> isWanted;
+
+    Format(int library, Predicate<ReplicaOptions> isWanted) {
+        this.library = library;
+        this.isWanted = isWanted;
+    }
+
+    /** Returns whether all members of a group with this version can read the format. */
+    boolean isPartOf(Version group) {
+        return group.library() >= library;
+    }
+
+    /** Returns whether a replica with these options writes the format in a group with this version. */
+    boolean isWritten(ReplicaOptions options, Version group) {
+        return isWanted.test(options) && isPartOf(group);
+    }
+
+    /** Returns the lowest version of the library with all formats that these options ask for. */
+    static int wantedBy(ReplicaOptions options) {
+        return highest(format -> format.isWanted.test(options));
+    }
+
+    private static int highest(Predicate<Format> filter) {
+        return Arrays.stream(values())
+                .filter(filter)
+                .mapToInt(format -> format.library)
+                .max()
+                .orElse(Version.FIRST.library());
+    }
+}
