@@ -65,6 +65,11 @@ final class HandshakeRules {
     }
 
     private String noCommonVersion(Hello hello) {
+        if (hello.getHighestVersion() == 0) {
+            // Such a build also calls its protocol version 1, but its frames have a shorter envelope.
+            return hello.getFrom() + " runs a build of storage format 1, which cannot work together with the build of "
+                    + options.self() + "; upgrade " + hello.getFrom();
+        }
         String older = hello.getHighestVersion() < WireFormat.VERSION
                 ? hello.getFrom()
                 : options.self().value();

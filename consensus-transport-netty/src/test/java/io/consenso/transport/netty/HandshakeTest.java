@@ -100,6 +100,20 @@ class HandshakeTest {
         assertThat(b.stats().connectionsRefused()).isEqualTo(1);
     }
 
+    /** Its Hello has the version 1 and no highest version. */
+    @Test
+    void aBuildOfStorageFormat1IsRefusedWithAReason() throws IOException {
+        NettyTransport b = cluster.start(B, HandshakeTest::quick);
+        try (FakePeer a = FakePeer.dial(b.localAddress())) {
+            a.magic().hello(1, 0, "default", "a", "b").awaitMagic();
+            a.nextHandshake();
+            assertThat(a.nextHandshake().getVerdict().getRefusal())
+                    .isEqualTo("a runs a build of storage format 1, which cannot work together with the build of b; "
+                            + "upgrade a");
+            a.awaitClosed();
+        }
+    }
+
     @Test
     void aNewerPeerThatStillSpeaksThisVersionIsAccepted() throws IOException {
         NettyTransport b = cluster.start(B, HandshakeTest::quick);
