@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
         name = "lock-service",
         description = "Three processes take turns to write to a file. A lock with fencing tokens protects it.",
         mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "up")
+        synopsisSubcommandLabel = "(up | demo)",
+        footer = "  demo  Kills, pauses and disconnects holders; PASS if the file never had two writers.")
 public final class LockService {
     /** The name of the guarded file in the data directory. */
     public static final String FILE = "file";
