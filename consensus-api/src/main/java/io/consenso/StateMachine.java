@@ -10,6 +10,9 @@ package io.consenso;
  * {@link Snapshot#writeTo} runs concurrently. The state machine needs no locks. Other code must not access it.
  * Successive calls may run on different threads, so do not keep state in a {@code ThreadLocal}.
  *
+ * <p><b>Start.</b> The state machine must be empty when its replica starts. The replica restores the newest snapshot,
+ * if there is one, and applies the log after it again.
+ *
  * <p><b>Determinism.</b> {@link #apply} must depend only on the state and the command. It must not use a clock, a
  * random source, the iteration order of a hash table or the environment. Time and randomness are part of the
  * {@link Command}. If that is not enough, see {@link DecidingStateMachine} and {@link PrimaryStateMachine}.
@@ -25,7 +28,9 @@ public non-sealed interface StateMachine extends ReplicatedState {
      * <p><b>Throw before you change the state.</b> Changes that were made before the exception are not undone. They
      * remain on every replica.
      *
-     * <p>An {@code Error} halts this replica. Throw one if the state is corrupt.
+     * <p>An {@code Error} halts this replica. Throw one if the state is corrupt or a local resource fails. An
+     * {@code UncheckedIOException} from a local disk would count as the reply, and the replicas would differ. A checked
+     * exception, which other JVM languages can throw here, halts the replica like an {@code Error}.
      */
     Bytes apply(Command command);
 }

@@ -8,7 +8,6 @@ import io.consenso.raft.Raft;
 import io.consenso.testkit.trial.Trial;
 import org.junit.jupiter.api.Test;
 
-// tag::timed[]
 class TimedBankTest {
     /** Is closed in every other second of the commands' time. */
     static final class TimedBank extends Bank {
@@ -24,4 +23,3 @@ class TimedBankTest {
         Trial.of(Raft.engine(), TimedBank::new).workload(BankTest::request).run(10);
     }
 }
-// end::timed[]
