@@ -9,7 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,6 +39,18 @@ record Page(String name, String text) {
 
         String place() {
             return page + ":" + line;
+        }
+    }
+
+    /**
+     * A row of a table.
+     *
+     * @param heading the last heading before the table
+     * @param cells the text without backticks, by the title of the column
+     */
+    record Row(String heading, Map<String, String> cells) {
+        String cell(String column) {
+            return cells.getOrDefault(column, "");
         }
     }
 
@@ -90,6 +104,35 @@ record Page(String name, String text) {
             code.add(inside);
         }
         throw new IllegalArgumentException(name + ":" + (start + 1) + ": the block is not closed");
+    }
+
+    /** Returns the rows of all tables that have this column. */
+    List<Row> rows(String column) {
+        List<Row> rows = new ArrayList<>();
+        String heading = "";
+        List<String> titles = List.of();
+        for (String line : prose()) {
+            if (!line.startsWith("|")) {
+                heading = line.startsWith("#") ? line.replaceFirst("#+ ", "") : heading;
+                titles = List.of();
+            } else if (titles.isEmpty()) {
+                titles = cells(line);
+            } else if (titles.contains(column) && !line.matches("[-:| ]+")) {
+                List<String> cells = cells(line);
+                Map<String, String> byTitle = new LinkedHashMap<>();
+                for (int i = 0; i < titles.size(); i++) {
+                    byTitle.put(titles.get(i), cells.get(i));
+                }
+                rows.add(new Row(heading, byTitle));
+            }
+        }
+        return rows;
+    }
+
+    private static List<String> cells(String line) {
+        return Stream.of(line.substring(1).replace("`", "").split("\\|", -1))
+                .map(String::strip)
+                .toList();
     }
 
     /** Returns the lines, with empty ones in place of the blocks. */
