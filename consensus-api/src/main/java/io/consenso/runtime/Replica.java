@@ -132,7 +132,9 @@ public final class Replica implements AutoCloseable {
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
         SnapshotStore store = parts.storage().snapshots(parts.group());
         Optional<SnapshotStore.Stored> newest = store.latest();
-        state.requireRestored(newest.map(snapshot -> snapshot.meta().membership()), setup.founders());
+        Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
+        state.requireRestored(ofSnapshot, setup.founders());
+        state.requireFormerVoters(ofSnapshot, setup.founders());
         if (newest.isPresent()) {
             apply.restoreNow(store, newest.get());
         }

@@ -130,6 +130,28 @@ final class StoredState {
         }
     }
 
+    /**
+     * Throws {@link IllegalArgumentException} if this storage has votes but no configuration of the group, and the
+     * replica was started with other voters than the storage names. A directory of format 1 is like this until its voters
+     * have formed the group again. Other voters could form it without some of the committed entries.
+     */
+    void requireFormerVoters(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+        if (group.isPresent() || engine.isEmpty()) {
+            return;
+        }
+        // Without a snapshot, a voter is unknown if it has never been reached.
+        boolean fits = founders.filter(given -> ofSnapshot
+                        .map(given::equals)
+                        .orElseGet(() ->
+                                given.witnesses().isEmpty() && given.voters().containsAll(peers.keySet())))
+                .isPresent();
+        if (!fits) {
+            throw new IllegalArgumentException("this storage has data of a group with the "
+                    + ofSnapshot.map(members -> "voters " + members.voters()).orElse("other voters " + peers.keySet())
+                    + "; start the replica with the same voters as before, and change the members afterwards");
+        }
+    }
+
     boolean isOfWitness() {
         return isOfWitness;
     }
