@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The replicated state of all locks, semaphores, leader latches, barriers, counters and maps of a group. Pass it to a
@@ -48,7 +49,7 @@ public final class CoordinationMachine implements StateMachine {
     private WaitQueues queues;
     private CountersAndMaps values;
     private long sequence;
-    private RecentCommands recent = new RecentCommands(0);
+    private final RecentCommands recent = new RecentCommands();
 
     /** Creates an empty state. */
     public CoordinationMachine() {
@@ -70,39 +71,50 @@ public final class CoordinationMachine implements StateMachine {
         recent.add(command);
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
-            apply(command, parsed(command.payload()), reply);
+            apply(command, CoordinationCommand.parseFrom(command.payload().asByteBuffer()), reply);
+        } catch (InvalidProtocolBufferException e) {
+            reply.setRefusal(Refusal.newBuilder()
+                    .setReason(Refusal.Reason.MALFORMED)
+                    .setText("not a command of the coordination service"));
         } catch (RefusedException refused) {
             reply.setRefusal(refused.toProto());
         }
         return Bytes.wrap(reply.build().toByteArray());
     }
 
-    private static CoordinationCommand parsed(Bytes payload) throws RefusedException {
-        try {
-            return CoordinationCommand.parseFrom(payload.asByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
-            throw new RefusedException(Refusal.Reason.MALFORMED, "not a command of the coordination service");
+    private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
+            throws RefusedException, InvalidProtocolBufferException {
+        if (Format1.isNeeded(parsed, command.session(), queues)) {
+            // A remote copy could not repeat this command, because it does not know the session.
+            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+            execute(
+                    Format1.translate(parsed, command.session(), queues, this::next),
+                    command.index(),
+                    this::next,
+                    reply);
+        } else {
+            queues.heard(parsed.getClient(), command.index());
+            execute(parsed, command.index(), command::index, reply);
         }
     }
 
-    private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
+    private void execute(CoordinationCommand parsed, long index, LongSupplier heardAt, CoordinationReply.Builder reply)
             throws RefusedException {
-        queues.heard(parsed.getClient(), command.index());
         switch (parsed.getCommandCase()) {
             case KEEP_ALIVE -> reply.setDone(Done.getDefaultInstance());
-            case ENTER -> enter(parsed.getEnter(), command.index(), reply);
+            case ENTER -> enter(parsed.getEnter(), heardAt, reply);
             case LEAVE -> leave(parsed.getLeave(), reply);
             case EXPIRE -> expire(parsed.getExpire(), reply);
             case CHANGE_COUNTER -> change(parsed.getChangeCounter(), reply);
-            case CHANGE_ENTRY -> change(parsed.getChangeEntry(), command.index(), reply);
+            case CHANGE_ENTRY -> change(parsed.getChangeEntry(), index, reply);
             case COMMAND_NOT_SET -> throw new RefusedException(Refusal.Reason.MALFORMED, "no command");
         }
     }
 
-    private void enter(Enter enter, long index, CoordinationReply.Builder reply) throws RefusedException {
+    private void enter(Enter enter, LongSupplier heardAt, CoordinationReply.Builder reply) throws RefusedException {
         checkName(enter.getName());
         checkName(enter.getOwner());
-        reply.setRequest(queues.enter(enter, index, namesLeft()).toProto());
+        reply.setRequest(queues.enter(enter, heardAt, namesLeft()).toProto());
     }
 
     private void leave(Leave leave, CoordinationReply.Builder reply) {
@@ -139,6 +151,13 @@ public final class CoordinationMachine implements StateMachine {
         if (bytes > limits.nameBytes()) {
             throw new RefusedException(
                     Refusal.Reason.LIMIT, "the name has " + bytes + " bytes; the maximum is " + limits.nameBytes());
+        }
+    }
+
+    @Override
+    public synchronized void sessionExpired(long session, long timeMillis) {
+        if (Format1.removeWaiting(session, queues)) {
+            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
         }
     }
 
@@ -184,7 +203,7 @@ public final class CoordinationMachine implements StateMachine {
         CountersAndMaps newValues = new CountersAndMaps(this::next, limits, observers);
         StateEnd end = MachineSnapshot.read(in, newQueues, newValues);
         sequence = end.getSequence();
-        recent = new RecentCommands(end.getLastIndex());
+        recent.restartAfter(end.getLastIndex());
         queues = newQueues;
         values = newValues;
         observers.restored();

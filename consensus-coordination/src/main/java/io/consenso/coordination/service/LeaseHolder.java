@@ -34,7 +34,7 @@ final class LeaseHolder {
         return ttlMillis;
     }
 
-    /** Returns the index of the log entry with the latest command of the client. */
+    /** Returns the index of the log entry with the latest command of the client. See also {@link Format1}. */
     long lastHeard() {
         return lastHeard;
     }

@@ -79,6 +79,7 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
             if (item == null) {
                 throw new EOFException("the snapshot of the coordination service is incomplete");
             }
+            item = Format1.translate(item);
             switch (item.getItemCase()) {
                 case HOLDER -> add(item.getHolder(), queues);
                 case QUEUE -> add(item.getQueue(), queues);

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
 
 /** The last commands that a machine has applied, for {@link RemoteState}. Snapshots do not contain them. */
 final class RecentCommands {
+    static final long UNKNOWN_INDEX = 0;
+
+    private static final long NEVER = Long.MAX_VALUE;
     private static final int BYTES_MAX = 1 << 20;
     private static final int OVERHEAD_BYTES = 96;
 
@@ -24,9 +27,15 @@ final class RecentCommands {
     private long lastIndex;
     private long bytes;
 
-    RecentCommands(long lastIndex) {
-        this.lastIndex = lastIndex;
-        completeAfter = lastIndex;
+    /**
+     * Forgets all commands, because the state has changed in another way, at the log entry with this index. If the index
+     * is unknown, every caller receives a snapshot until it has the state after the next command.
+     */
+    void restartAfter(long index) {
+        commands.clear();
+        bytes = 0;
+        lastIndex = index;
+        completeAfter = index == UNKNOWN_INDEX ? NEVER : index;
     }
 
     long lastIndex() {
@@ -35,6 +44,9 @@ final class RecentCommands {
 
     void add(Command command) {
         lastIndex = command.index();
+        if (completeAfter == NEVER) {
+            completeAfter = lastIndex;
+        }
         commands.add(LoggedCommand.newBuilder()
                 .setIndex(lastIndex)
                 .setPayload(ByteString.copyFrom(command.payload().asByteBuffer()))
@@ -51,7 +63,7 @@ final class RecentCommands {
         Changes.Builder changes = Changes.newBuilder().setLastIndex(lastIndex);
         return query.hasAfter() && query.getAfter() >= completeAfter
                 ? changes.addAllCommands(after(query.getAfter()))
-                : changes.setSnapshot(encode(state.get()));
+                : changes.setSnapshot(encode(state.get())).setIsIndexUnknown(completeAfter == NEVER);
     }
 
     private Iterable<LoggedCommand> after(long index) {

@@ -9,8 +9,10 @@ import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
+import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.coordination.service.proto.KeepAlive;
 import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.spi.Host;
 import java.io.IOException;
@@ -91,6 +93,10 @@ final class RemoteState {
     private void apply(Bytes reply, long wanted) {
         try {
             Changes changes = CoordinationReply.parseFrom(reply.asByteBuffer()).getChanges();
+            if (changes.getIsIndexUnknown()) {
+                establishIndex();
+                return;
+            }
             if (changes.hasSnapshot()) {
                 machine.restore(changes.getSnapshot().newInput());
             }
@@ -108,6 +114,22 @@ final class RemoteState {
         } catch (IOException e) {
             failed(new IllegalStateException("the group's state machine is not a CoordinationMachine", e), wanted);
         }
+    }
+
+    /** Submits a command without an effect, which tells the machines of the replicas their index, and asks again. */
+    private void establishIndex() {
+        long answered = client.index();
+        CoordinationCommand nothing = CoordinationCommand.newBuilder()
+                .setKeepAlive(KeepAlive.getDefaultInstance())
+                .build();
+        var unused = client.propose(Bytes.wrap(nothing.toByteArray()))
+                .whenComplete((reply, failure) -> lane.execute(() -> {
+                    if (failure == null) {
+                        poll();
+                    } else {
+                        failed(failure, answered);
+                    }
+                }));
     }
 
     private void reached(long index) {

@@ -40,8 +40,12 @@ final class WaitQueues {
         }
     }
 
-    /** Adds the request unless the queue contains it, and returns its state after that. */
-    QueuedRequest enter(Enter enter, long index, int namesLeft) throws RefusedException {
+    /**
+     * Adds the request unless the queue contains it, and returns its state after that.
+     *
+     * @param heardAt returns {@link LeaseHolder#lastHeard}; called only if the request starts a lease
+     */
+    QueuedRequest enter(Enter enter, LongSupplier heardAt, int namesLeft) throws RefusedException {
         QueueKey key = new QueueKey(enter.getKind(), enter.getName());
         RequestId id = RequestId.of(enter.getRequest());
         WaitQueue queue = queues.get(key);
@@ -53,7 +57,7 @@ final class WaitQueues {
         WaitQueue entered = queues.computeIfAbsent(key, unknown -> newQueue(unknown.kind(), enter.getCapacity()));
         QueuedRequest request = new QueuedRequest(id, enter.getOwner(), enter.getPermits(), QueuedRequest.WAITING);
         entered.enter(request);
-        hold(key, id, enter.getTtlMillis(), index);
+        hold(key, id, enter.getTtlMillis(), heardAt);
         changed(key, entered, () -> {});
         return entered.find(id).orElse(request);
     }
@@ -88,9 +92,9 @@ final class WaitQueues {
         }
     }
 
-    private void hold(QueueKey key, RequestId request, long ttlMillis, long index) {
-        LeaseHolder holder =
-                holders.computeIfAbsent(request.client(), client -> new LeaseHolder(client, ttlMillis, index));
+    private void hold(QueueKey key, RequestId request, long ttlMillis, LongSupplier heardAt) {
+        LeaseHolder holder = holders.computeIfAbsent(
+                request.client(), client -> new LeaseHolder(client, ttlMillis, heardAt.getAsLong()));
         holder.add(key, request);
         holder.liveAtLeast(ttlMillis);
         observer.heard(holder.client(), holder.lastHeard(), holder.ttlMillis());
