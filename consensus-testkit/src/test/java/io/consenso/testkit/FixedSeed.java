@@ -13,7 +13,11 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
  * It finds this hook as a service in every module that has the tests of the testkit on its class path. The properties
  * of the testkit itself name the hook, because they run in a named module.
  */
+@SuppressWarnings("exports") // only jqwik calls it
 public final class FixedSeed implements AroundPropertyHook {
+    /** For jqwik. */
+    public FixedSeed() {}
+
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
         if (context.attributes().seed().isEmpty()) {
