@@ -40,13 +40,12 @@ final class OptionTables {
     static final int GIVEN_NUMBER = 1;
     static final InetSocketAddress OWN_ADDRESS = InetSocketAddress.createUnresolved("127.0.0.1", 7001);
 
-    private static final Supplier<FailureDetector> HEARTBEATS = () -> new HeartbeatDetector(Duration.ofSeconds(1));
     private static final Map<String, Object> WORDS = Map.ofEntries(
             entry("true", true),
             entry("false", false),
             entry("unlimited", Long.MAX_VALUE),
             entry("own address", OWN_ADDRESS),
-            entry("HeartbeatDetector", HEARTBEATS),
+            entry("HeartbeatDetector", (Supplier<FailureDetector>) () -> new HeartbeatDetector(Duration.ofSeconds(1))),
             entry("minimum()", Aggregation.minimum()),
             entry("Rounds.defaults()", Rounds.defaults()),
             entry("Bytes.EMPTY", Bytes.EMPTY),
