@@ -1,0 +1,27 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.compatibility;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs one process of {@code examples/lock-service} for some turns, and kills it. */
+final class LockServiceProgram {
+    private static final String HOLDS = "a holds the lock, token ";
+
+    private LockServiceProgram() {}
+
+    static void write(Draft draft) throws Exception {
+        draft.expectSetup(Release.LOCK_SERVICE_CLUSTER, List.of("a"), List.of(Release.LOCK_SERVICE_GROUP));
+        List<String> arguments = new ArrayList<>(
+                List.of("node", "--id=a", "--engine=" + draft.protocol().word(), "--turn-ms=200"));
+        arguments.addAll(Release.lockServiceArguments(draft.directory(), WriteSamples.freePort()));
+        Process node = WriteSamples.java("io.consenso.examples.lock.LockService", arguments);
+        String line = "";
+        for (int turn = 0; turn < 10; turn++) {
+            line = WriteSamples.awaitLine(node, HOLDS);
+        }
+        WriteSamples.kill(node);
+        draft.expect("last token", line.substring(HOLDS.length()));
+    }
+}

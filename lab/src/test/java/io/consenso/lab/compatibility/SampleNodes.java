@@ -1,0 +1,142 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.compatibility;
+
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Storage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Today's replicas on the directories of an unpacked sample, with the settings of their first start. */
+final class SampleNodes implements AutoCloseable {
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
+
+    /** The version that the programs of the samples declare, where their build has versions. */
+    private static final int VERSION = 2;
+
+    private final Path sample;
+    private final Expected expected;
+    private final MemoryNetwork network = new MemoryNetwork();
+    private final Deque<Node> nodes = new ArrayDeque<>();
+    private final Map<String, Storage> storages = new HashMap<>();
+    private final Map<List<String>, Replica> replicas = new HashMap<>();
+    private final Map<List<String>, ReplicatedState> states = new HashMap<>();
+
+    SampleNodes(Path sample, Expected expected) {
+        this.sample = sample;
+        this.expected = expected;
+    }
+
+    /** Starts the members for the first time. Checks the storage of each node before the nodes reach each other. */
+    void startAndCheck(Function<String, ReplicatedState> newState) throws Exception {
+        for (String id : expected.words("left")) {
+            try (Storage storage = StorageCheck.open(sample, expected, id)) {
+                StorageCheck.check(storage, expected, id);
+            }
+        }
+        for (String id : members()) {
+            Node node = open(id);
+            StorageCheck.check(storages.get(id), expected, id);
+            for (String group : expected.words("groups")) {
+                start(node, group, newState.apply(group));
+                // A single voter elects itself at once.
+                if (members().size() > 1) {
+                    StorageCheck.checkVote(storages.get(id).log(group), expected, id, group);
+                }
+            }
+        }
+        network.connect();
+        for (String id : members()) {
+            for (String group : expected.words("groups")) {
+                StorageCheck.checkEpoch(replica(id, group), expected, id, group);
+            }
+        }
+    }
+
+    /** Starts the members. */
+    void start(Function<String, ReplicatedState> newState) throws IOException {
+        network.connect();
+        for (String id : members()) {
+            Node node = open(id);
+            for (String group : expected.words("groups")) {
+                start(node, group, newState.apply(group));
+            }
+        }
+    }
+
+    private Node open(String id) throws IOException {
+        Set<PeerId> peers = expected.words("joined").contains(id) ? Set.of(PeerId.of(id)) : peers("founders");
+        String address = expected.find("address/" + id).orElse(id);
+        Storage storage = StorageCheck.open(sample, expected, id);
+        storages.put(id, storage);
+        nodes.push(Node.start(network.transport(PeerId.of(id), address, peers), self -> storage));
+        return nodes.getFirst();
+    }
+
+    private void start(Node node, String group, ReplicatedState state) throws IOException {
+        String id = node.self().value();
+        Replica.Builder builder = node.replica(group)
+                .engine(expected.protocol().engine(ELECTION_TIMEOUT))
+                .witnesses(peers("witnesses"))
+                .stateMachine(state)
+                .options(ReplicaOptions.builder()
+                        .requestTimeout(Waiting.LIMIT)
+                        .version(VERSION)
+                        .build());
+        Replica replica = (expected.words("joined").contains(id) ? builder.join() : builder).start();
+        replicas.put(List.of(id, group), replica);
+        states.put(List.of(id, group), state);
+    }
+
+    private Set<PeerId> peers(String key) {
+        return expected.words(key).stream().map(PeerId::of).collect(Collectors.toSet());
+    }
+
+    List<String> members() {
+        return Stream.concat(expected.words("founders").stream(), expected.words("joined").stream())
+                .filter(id -> !expected.words("left").contains(id))
+                .toList();
+    }
+
+    /** Returns the members that are no witnesses. */
+    List<String> membersWithState() {
+        return members().stream()
+                .filter(id -> !expected.words("witnesses").contains(id))
+                .toList();
+    }
+
+    Replica replica(String id, String group) {
+        return replicas.get(List.of(id, group));
+    }
+
+    ReplicatedState state(String id, String group) {
+        return states.get(List.of(id, group));
+    }
+
+    Storage storage(String id) {
+        return storages.get(id);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (network) {
+            while (!nodes.isEmpty()) {
+                nodes.pop().close();
+            }
+        }
+    }
+}
