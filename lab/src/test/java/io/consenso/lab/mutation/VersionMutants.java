@@ -53,6 +53,20 @@ final class VersionMutants {
                         "Applier",
                         "if (!version.equals(Version.FIRST)) {",
                         "if (sessions == null) {",
-                        "ReplicaVersionTest#theStateMachineLearnsTheVersionBeforeItRestoresASnapshot"));
+                        "ReplicaVersionTest#theStateMachineLearnsTheVersionBeforeItRestoresASnapshot"),
+                mutant(
+                        "format-written-before-the-version-rises",
+                        "A new format is written only when the version of the group includes it.",
+                        "Format",
+                        "isWanted.test(options) && isPartOf(group)",
+                        "isWanted.test(options)",
+                        "ReplicaFormatTest#theOldFormatIsWrittenWhileOneMemberIsOld"),
+                mutant(
+                        "version-raised-for-no-format",
+                        "The version of the library rises only for a format that the options ask for.",
+                        "VersionAgreement",
+                        "Format.wantedBy(options)",
+                        "Format.NEWEST",
+                        "ReplicaFormatTest#aGroupThatAsksForNoNewFormatKeepsTheFirstVersion"));
     }
 }
