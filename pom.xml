@@ -53,6 +53,7 @@
     <argLine/>
     <!-- Most tests run many different classes for a short time. The optimizing compiler would take half of the CPU. -->
     <test.jvm>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m</test.jvm>
+    <consenso.seeds.percent>100</consenso.seeds.percent>
     <!-- -Djacoco.skip=false writes reports of the coverage to target/site/jacoco. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- A run of all tests prints what fails. The rest is in target/surefire-reports. -->
@@ -433,6 +434,7 @@
           <systemPropertyVariables>
             <!-- Every build runs the same trials. lab/long-check and lab/simulate draw new seeds. -->
             <consenso.seed.default>1</consenso.seed.default>
+            <consenso.seeds.percent>${consenso.seeds.percent}</consenso.seeds.percent>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -474,6 +476,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- spotless:apply formats the code. .ci/run calls spotless:check. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -492,15 +495,6 @@
             </licenseHeader>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -527,14 +521,13 @@
         </property>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <maven.source.skip>true</maven.source.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Tests with @Tag("long") run only if -Dtest names them. lab/long-check runs them all. -->
-      <id>without-long-tests</id>
+      <!-- Leaves out tests with @Tag("long") and most seeds. Tests that -Dtest names run whole, as in lab/long-check. -->
+      <id>short-tests</id>
       <activation>
         <property>
           <name>!test</name>
@@ -542,6 +535,7 @@
       </activation>
       <properties>
         <excludedGroups>long</excludedGroups>
+        <consenso.seeds.percent>10</consenso.seeds.percent>
       </properties>
     </profile>
     <profile>

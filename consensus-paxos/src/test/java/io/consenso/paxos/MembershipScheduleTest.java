@@ -4,6 +4,7 @@ package io.consenso.paxos;
 
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.RandomSchedule;
+import io.consenso.testkit.trial.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Changes the members at random while messages are lost and replicas crash, and checks all invariants. */
 class MembershipScheduleTest {
     private static final long FIRST = Long.getLong("schedule.first", 0);
-    private static final long COUNT = Long.getLong("schedule.count", 100);
+    private static final long COUNT = Long.getLong("schedule.count", Seeds.share(100));
 
     @Test
     void randomChangesOfTheMembersAreSafeAndComplete() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Role;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
+import io.consenso.testkit.trial.Seeds;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -245,7 +246,7 @@ class PartitionScenarioTest {
      */
     @Test
     void aCandidateThatFetchesASnapshotDoesNotKeepOthersFromLeading() {
-        for (long seed = 1; seed <= 100; seed++) {
+        for (long seed = 1; seed <= Seeds.share(100); seed++) {
             boolean hearsLeaderToTheEnd = seed % 2 == 0;
             EngineCluster<Message> cluster = PaxosClusters.of(3, seed).start();
             cluster.elect(cluster.n(1));

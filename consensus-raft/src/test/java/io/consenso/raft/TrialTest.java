@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * drawn. A correct one passes.
  */
 final class TrialTest {
+    @Tag("long")
     @Test
     void aGivenScheduleReplacesTheRandomOne() {
         TrialReport report = run(
@@ -76,6 +78,7 @@ final class TrialTest {
     }
 
     /** All replicas agree, and every command is applied once. Only the replies show that the last change is missing. */
+    @Tag("long")
     @Test
     void aReplyThatIsNotLinearizableIsFound() {
         TrialFailure failure = catchThrowableOfType(
@@ -88,6 +91,7 @@ final class TrialTest {
         assertThat(failure.schedule().size()).isZero();
     }
 
+    @Tag("long")
     @Test
     void trialsOfOneCampaignRunUnderTheSameSeeds() {
         List<Trial<RegisterMachine>> trials =
@@ -103,6 +107,7 @@ final class TrialTest {
     }
 
     /** A run in which a circumstance never occurred does not test it. */
+    @Tag("long")
     @Test
     void everyCircumstanceOccursWithinSomeSeeds() {
         Trial<RegisterMachine> trial = TrialContract.trial(new TestedRaft());

@@ -12,15 +12,17 @@ import io.consenso.testkit.machine.DecidingRegisterMachine;
 import io.consenso.testkit.machine.PrimaryRegisterMachine;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.trial.Campaign;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests an engine under load and faults. Checks the invariants of all engines and of the protocol, and that the history
- * of all clients is linearizable. Uses new seeds each time, or those of the system properties of {@link Trial#run}.
+ * of all clients is linearizable. The system properties of {@link Trial#run} choose the seeds.
  */
 public abstract class TrialContract {
     private static final int SEEDS = 30;
@@ -84,6 +86,7 @@ public abstract class TrialContract {
     }
 
     /** Uses fixed seeds, so that every case occurs. */
+    @Tag("long")
     @Test
     void everyLoadAndEveryBehaviorOfTheApplicationOccurs() {
         Campaign.Outcome outcome = new Campaign(trial()).seeds(1, 40).run();
@@ -103,6 +106,10 @@ public abstract class TrialContract {
     }
 
     private TrialReport run(int threads) {
-        return new Campaign(trial()).seeds(7, 4).threads(threads).run().report();
+        return new Campaign(trial())
+                .seeds(7, Seeds.share(4))
+                .threads(threads)
+                .run()
+                .report();
     }
 }

@@ -14,6 +14,7 @@ import io.consenso.PeerId;
 import io.consenso.coordination.Member;
 import io.consenso.coordination.agreement.FaultyCommander.Reach;
 import io.consenso.coordination.agreement.RoundAlgorithm.Outcome;
+import io.consenso.testkit.trial.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -77,7 +78,7 @@ class OralGeneralsTest {
 
     @Test
     void threeTraitorsOfTenCannotDivideTheOthers() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             RandomGenerator random = new SplittableRandom(seed);
             Generals generals = Generals.of(10, 1, ATTACK, Set.of(1, 4, 9), anything(random));
             generals.check(generals.oral(3).run(), "seed " + seed);

@@ -8,6 +8,7 @@ import io.consenso.coordination.Member;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedGroup;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 
 /** A simulated group on links that use the whole range of the bounds, and the decisions of its processes. */
 final class SimulatedAgreement<V> implements AutoCloseable {
-    static final int SEEDS = Integer.getInteger("consenso.seeds", 1000);
+    static final int SEEDS = Integer.getInteger("consenso.seeds", Seeds.share(1000));
     static final Rounds ROUNDS = Rounds.defaults()
             .withBounds(Duration.ofMillis(10), Duration.ofMillis(1))
             .withLead(Duration.ofMillis(5));

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -74,6 +75,7 @@ class DetectorAccuracyTest {
         return List.of(phi, fixed);
     }
 
+    @Tag("long")
     @Test
     void onASteadyNetworkNeitherIsMuchBetter() {
         for (double threshold : new double[] {1, 3, 8}) {
@@ -83,6 +85,7 @@ class DetectorAccuracyTest {
         }
     }
 
+    @Tag("long")
     @Test
     void onANetworkThatChangesPhiIsMistakenLessOften() {
         for (double threshold : new double[] {1, 3, 8}) {
@@ -95,6 +98,7 @@ class DetectorAccuracyTest {
         }
     }
 
+    @Tag("long")
     @Test
     void waitingLongerMakesBothMistakenLessOften() {
         long[] arrivals = arrivals(2, 20);

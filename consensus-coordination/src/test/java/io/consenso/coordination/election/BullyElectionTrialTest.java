@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
 import io.consenso.coordination.election.BullyElectionTest.Times;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bully election with crashes, restarts and resignations at any moment, and delays within the bound. */
 class BullyElectionTrialTest {
-    private static final long SEEDS = Long.getLong("consenso.seeds", 1_500);
+    private static final long SEEDS = Long.getLong("consenso.seeds", Seeds.share(1_500));
 
     @Test
     void neverTwoLeadersAndAlwaysOneInTheEnd() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,6 +119,7 @@ class RingElectionTest extends ElectionContract {
      * One of N processes starts: d hops to the largest one, N for its name to return, and N for the announcement. At
      * least 2N, at most 3N - 1.
      */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {5, 6, 8})
     void oneStarterCostsItsDistanceFromTheLargestAndTwiceAround(int size) {

@@ -5,13 +5,14 @@ package io.consenso.coordination.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** The ring election with crashes, restarts and resignations at any moment, and delays within the bound. */
 class RingElectionTrialTest {
-    private static final long SEEDS = Long.getLong("consenso.seeds", 2_500);
+    private static final long SEEDS = Long.getLong("consenso.seeds", Seeds.share(2_500));
 
     @Test
     void neverTwoLeadersAndAlwaysOneInTheEnd() {

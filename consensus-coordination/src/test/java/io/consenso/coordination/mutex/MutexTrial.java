@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.coordination.Member;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ record MutexTrial(
 
     void run() {
         long first = Long.getLong("consenso.seed", 1);
-        long count = Long.getLong("consenso.seed") == null ? Long.getLong("consenso.seeds", 1_000) : 1;
+        long count = Long.getLong("consenso.seed") == null ? Long.getLong("consenso.seeds", Seeds.share(1_000)) : 1;
         for (long seed = first; seed < first + count; seed++) {
             try {
                 run(seed);

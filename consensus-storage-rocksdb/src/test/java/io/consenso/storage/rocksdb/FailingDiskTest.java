@@ -10,6 +10,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.ScriptedProcess.End;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +35,7 @@ final class FailingDiskTest {
     private static final int RUNS = Integer.getInteger("consenso.seeds", 1);
     private static final List<DiskFault.Kind> KINDS = List.of(DiskFault.Kind.values());
     private static final List<End> ENDS = List.of(End.values());
-    private static final int BOOTS = 6;
+    private static final int BOOTS = Seeds.share(6);
     private static final int STEPS = 200;
 
     @TempDir
@@ -46,6 +48,7 @@ final class FailingDiskTest {
         disk = FaultyDisk.require();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(
             names = {"NONE", "DIRECT"},
@@ -58,6 +61,12 @@ final class FailingDiskTest {
         // Checks that the seeds caused faults.
         assertThat(seen).anyMatch(line -> line.startsWith("fault: "));
         assertThat(seen).anyMatch(line -> line.matches("(failed|snapshot-failed|read-failed|open-failed) .*"));
+    }
+
+    /** One kind of the long test, for every build. */
+    @Test
+    void aFailedSyncLosesNothing() throws Exception {
+        failsForGoodAndLosesNothing(DiskFault.Kind.FSYNC);
     }
 
     /**
@@ -77,7 +86,7 @@ final class FailingDiskTest {
      */
     @Test
     void doesNotTrustADirectoryWhoseSyncFailed() throws Exception {
-        for (long seed = 2001; seed <= 2004; seed++) {
+        for (long seed = 2001; seed <= 2000 + Seeds.share(4); seed++) {
             runWithOneFailedSync(seed, "/snapshots", snapshot -> true);
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.storage.rocksdb.FaultyDisk.Outcome;
 import io.consenso.storage.rocksdb.ScriptedProcess.End;
+import io.consenso.testkit.trial.Seeds;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.Set;
@@ -26,8 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class PowerLossTest {
     private static final long FIRST = Long.getLong("consenso.seed", 1);
-    private static final int RUNS = Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? 6 : 1);
-    private static final int BOOTS = 8;
+    private static final int RUNS =
+            Integer.getInteger("consenso.seeds", Long.getLong("consenso.seed") == null ? Seeds.share(6) : 1);
+    private static final int BOOTS = Seeds.share(8);
     private static final int STEPS = 300;
 
     @TempDir
@@ -47,19 +49,17 @@ final class PowerLossTest {
                 .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(seed, seen)));
         // Checks that the seeds caused each kind of loss.
         DynamicTest variety = DynamicTest.dynamicTest("every kind of loss occurred", () -> {
-            if (RUNS >= 6) {
-                assertThat(seen)
-                        .contains(
-                                "torn: inside",
-                                "torn: between",
-                                "torn: zeros",
-                                "torn: garbage",
-                                "torn: pages",
-                                "name lost:",
-                                "content: 0");
-            }
+            assertThat(seen)
+                    .contains(
+                            "torn: inside",
+                            "torn: between",
+                            "torn: zeros",
+                            "torn: garbage",
+                            "torn: pages",
+                            "name lost:",
+                            "content: 0");
         });
-        return Stream.concat(runs, Stream.of(variety));
+        return RUNS < 6 ? runs : Stream.concat(runs, Stream.of(variety));
     }
 
     private static void run(long seed, Set<String> seen) throws Exception {

@@ -254,8 +254,8 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Runs the trial under this number of new seeds and prints a summary. The system properties {@code consenso.seed}
      * (first seed), {@code consenso.seeds} (number of seeds) and {@code consenso.schedule} (faults) override the
-     * defaults. {@code consenso.seed.default} sets the first seed and keeps the number of seeds, so that a build can
-     * repeat the same runs.
+     * defaults. Two further properties are for a whole build: {@code consenso.seed.default} sets the first seed and
+     * keeps the number of seeds, and {@code consenso.seeds.percent} scales that number, down to two.
      *
      * @throws TrialFailure if a run fails; before that, unnecessary faults are removed in further runs, and the run is
      *     drawn

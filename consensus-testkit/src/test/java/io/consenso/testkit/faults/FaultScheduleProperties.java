@@ -53,6 +53,11 @@ class FaultScheduleProperties {
     /** This property must fail. The test checks the smallest schedule that jqwik reports. */
     static final class ShrinksToTwoSteps implements PerProperty.Lifecycle {
         @Override
+        public void onSuccess() {
+            throw new AssertionError("no schedule falsified the property");
+        }
+
+        @Override
         public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
             List<Object> sample = result.falsifiedParameters().orElseThrow();
             assertThat(((FaultSchedule) sample.get(0)).text())

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ class FaultScheduleTest {
         assertThat(schedule.end()).isEqualTo(Duration.ofMillis(23_250));
     }
 
+    @Tag("long")
     @Test
     void randomSchedulesAreParsedToTheSameScheduleAndDescribed() {
         Set<FaultKind> seen = EnumSet.noneOf(FaultKind.class);

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedClusterTest {
@@ -118,6 +119,7 @@ class SimulatedClusterTest {
         assertThat(cluster.status(N3).snapshotIndex()).isPositive();
     }
 
+    @Tag("long")
     @Test
     void commandsSurviveEveryFaultExactlyOnceAndTheSameSeedRepeatsTheRun() {
         Simulation once = underFaults(77);

@@ -10,6 +10,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.FailingMemory;
+import io.consenso.testkit.trial.Seeds;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 class FailingMemoryTest {
     static LongStream seeds() {
         long first = Long.getLong("consenso.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("consenso.seeds", 10));
+        return LongStream.range(first, first + Integer.getInteger("consenso.seeds", Seeds.share(10)));
     }
 
     @ParameterizedTest

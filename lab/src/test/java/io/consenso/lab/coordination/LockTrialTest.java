@@ -11,6 +11,7 @@ import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
@@ -25,7 +26,7 @@ class LockTrialTest {
     @TestFactory
     Stream<DynamicTest> noTwoHoldTheLockAndAllAreServedInTheEnd() {
         long first = Long.getLong("consenso.seed", 1);
-        long count = Long.getLong("consenso.seeds", 25);
+        long count = Long.getLong("consenso.seeds", Seeds.share(25));
         return Stream.of(Protocol.values())
                 .flatMap(protocol -> LongStream.range(first, first + count)
                         .mapToObj(seed -> DynamicTest.dynamicTest(

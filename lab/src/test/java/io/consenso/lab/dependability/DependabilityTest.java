@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what {@code lab/dependability} computes and measures, and that the manual lists every fault. */
@@ -41,6 +42,7 @@ class DependabilityTest {
     }
 
     /** A quarter of an hour has about 40 failures. The figures in the document come from a longer run. */
+    @Tag("long")
     @Test
     void measuredAvailabilityIsNearTheFormula() {
         double ofNode = Availability.ofNode(60, 6);
@@ -56,6 +58,7 @@ class DependabilityTest {
         assertThat(RepairTimes.kinds()).hasSize(FaultKind.values().length - RepairTimes.NOT_MEASURED.size());
     }
 
+    @Tag("long")
     @Test
     void aKilledLeaderIsReplacedAtOnceAndAnUnresponsiveOneAfterItsTimeout() {
         RepairTimes times = new RepairTimes(1, 1);

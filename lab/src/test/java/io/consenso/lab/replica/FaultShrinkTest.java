@@ -34,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a long schedule that finds a planted bug is reduced to a short one. */
@@ -60,6 +61,7 @@ class FaultShrinkTest extends EngineTest {
         assertThatShrinks(this::diverges, 1);
     }
 
+    @Tag("long")
     @Test
     void anEngineThatPromisesWhatIsNotOnDiskShowsAfterAFewPowerFailures() {
         assertThatShrinks(this::breaksPromises, 3);

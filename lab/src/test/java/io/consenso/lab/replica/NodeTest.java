@@ -14,6 +14,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -89,7 +90,7 @@ class NodeTest extends EngineTest {
     /** Neither callback may wait for the end of the other. */
     @Test
     void callbacksOfTwoGroupsMayCloseTheNodeAtTheSameTime() throws IOException {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             simulation.close();
             startNode(seed);
             List<CompletableFuture<?>> closed = List.of(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how fast members receive old entries. */
@@ -74,6 +75,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
         assertThat(bytesByInterval.values()).allMatch(bytes -> bytes < 2 << 20);
     }
 
+    @Tag("long")
     @Test
     void aLearnerCatchesUpWhileTheLogGrowsBy64MiBPerSecond() {
         writeTheLogWithoutOneVoter();

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.testkit.trial.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaCloseTest extends ReplicaTest {
     @Test
     void closingAnswersAllWaitingRequests() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = start(3, seed);
             propose(leader, "a");
             for (PeerId peer : List.of(others(leader).get(0), leader)) {
@@ -79,14 +80,14 @@ class ReplicaCloseTest extends ReplicaTest {
 
     @Test
     void aReplicaMayBeClosedFromWithinTheAnswerToACommand() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             closeWithin(seed, peer -> send(peer, "closes"));
         }
     }
 
     @Test
     void aReplicaMayBeClosedFromWithinTheAnswerToAQuery() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             closeWithin(seed, this::ask);
             closeWithin(seed, peer -> cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL));
         }
@@ -94,14 +95,14 @@ class ReplicaCloseTest extends ReplicaTest {
 
     @Test
     void aReplicaMayBeClosedFromWithinTheAnswerToACheckpoint() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             closeWithin(seed, cluster -> this.cluster.checkpoint(cluster));
         }
     }
 
     @Test
     void aReplicaMayBeClosedFromWithinAFailure() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             propose(leader, "a");
             simulation.network().isolate(leader);

@@ -16,6 +16,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * command.
  */
 class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> {
-    private static final int SEEDS = 10;
+    private static final int SEEDS = Seeds.share(10);
 
     private final Map<PeerId, List<String>> decided = new HashMap<>();
     private Consumer<Bytes> beforeDecision = command -> {};

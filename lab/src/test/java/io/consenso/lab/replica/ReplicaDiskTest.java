@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.testkit.simulation.DiskOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests replicas whose disk is slow or hangs. The election timeout of the engine is one second. */
@@ -21,9 +23,10 @@ class ReplicaDiskTest extends ReplicaTest {
 
     private int answered;
 
+    @Tag("long")
     @Test
     void aLeaderWhoseDiskHangsMakesWayWhenItCanHoldNoMoreAndDoesNotLeadAgainBeforeItsDiskMoves() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = startBounded(seed);
             node(leader).disk().stall(Duration.ofSeconds(15));
             load(leader, 950);
@@ -54,9 +57,10 @@ class ReplicaDiskTest extends ReplicaTest {
         assertAllAgree();
     }
 
+    @Tag("long")
     @Test
     void aFollowerWhoseDiskHangsHoldsNoMoreThanItsBoundAndCatchesUpSoonAfter() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = startBounded(seed);
             PeerId slow = others(leader).get(0);
             node(slow).disk().stall(Duration.ofSeconds(2));
@@ -82,7 +86,7 @@ class ReplicaDiskTest extends ReplicaTest {
 
     @Test
     void noLeaderMakesWayBecauseAllDisksAreSlow() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = startBounded(seed);
             long epoch = cluster.status(leader).epoch();
             for (PeerId peer : cluster.peers()) {

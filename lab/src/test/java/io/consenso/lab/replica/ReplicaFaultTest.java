@@ -20,6 +20,7 @@ import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trace.FrameLabels;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -118,7 +119,7 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void afterABrokenInvariantTheEngineIsNeverCalledAgain() {
         int broken = 0;
-        for (long seed = 1; seed <= 30; seed++) {
+        for (long seed = 1; seed <= Seeds.share(30); seed++) {
             List<Fragile<?>> engines = new ArrayList<>();
             prepare(3, seed, fragile(engine(), engines));
             cluster.start();
@@ -189,7 +190,7 @@ class ReplicaFaultTest extends ReplicaTest {
 
     @Test
     void s54_nothingAcknowledgedIsLostWhenAllLoseTheirPowerAtOnce() {
-        for (long seed = 1; seed <= 30; seed++) {
+        for (long seed = 1; seed <= Seeds.share(30); seed++) {
             PeerId leader = start(3, seed);
             List<String> acknowledged = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
@@ -212,7 +213,7 @@ class ReplicaFaultTest extends ReplicaTest {
     /** Source: Chandra, Griesemer and Redstone, Paxos Made Live, 2007. */
     @Test
     void s41_aReplicaThatRestartsWithAnEmptyDiskWaitsAndItsVotesDoNotCount() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId wiped = others(leader).get(0);
             PeerId other = others(leader, wiped).get(0);
@@ -239,7 +240,7 @@ class ReplicaFaultTest extends ReplicaTest {
 
     @Test
     void s41_aLeaderDoesNotUseItsKnowledgeOfALostDiskForTheNewOne() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId wiped = others(leader).get(0);
             proposeMany(leader, 5, "a");
@@ -257,7 +258,7 @@ class ReplicaFaultTest extends ReplicaTest {
     /** Source: Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, 2018. */
     @Test
     void s49_aReplicaWithADamagedVoteRecordDoesNotStartAndTheOthersContinue() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
             PeerId damaged = others(leader).get(0);
             propose(leader, "a");
@@ -329,7 +330,7 @@ class ReplicaFaultTest extends ReplicaTest {
     @Test
     void s41_whatWasOnItsWayToALostDiskDoesNotReachTheNewOne() {
         LinkOptions slow = LinkOptions.reliable().withInOrder(false).withDelay(Duration.ofSeconds(2), Duration.ZERO);
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId replaced = others(leader).get(0);
             simulation.network().options(LinkOptions.reliable().withInOrder(false));
@@ -356,7 +357,7 @@ class ReplicaFaultTest extends ReplicaTest {
     void s41_aReplacedDiskRejoinsWhenItsOperatorAllowsIt() {
         for (int trailing : new int[] {0, 1_000}) {
             options.trailingEntries(trailing);
-            for (long seed = 1; seed <= 10; seed++) {
+            for (long seed = 1; seed <= Seeds.share(10); seed++) {
                 PeerId leader = start(3, seed);
                 PeerId replaced = others(leader).get(0);
                 proposeMany(leader, 10, "a");

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ class ReplicaFormationTest extends ReplicaTest {
     /** The wiped replica and the one that starts for the first time are a majority, but neither has the write. */
     @Test
     void aWipedReplicaAndALateOneDoNotForgetAnAcknowledgedWrite() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             prepare(3, seed);
             cluster.formWithout(N1);
             node(N2).start();
@@ -101,7 +102,7 @@ class ReplicaFormationTest extends ReplicaTest {
      */
     @Test
     void aWipedReplicaThatNeverReachedAnotherDoesNotJoinItAnew() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             prepare(3, seed);
             cluster.formWithout(N1);
             simulation.network().cut(N1, N3);
@@ -159,7 +160,7 @@ class ReplicaFormationTest extends ReplicaTest {
 
     @Test
     void aGroupIsFormedWhateverCrashesMeanwhile() {
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed = 1; seed <= Seeds.share(50); seed++) {
             prepare(3, seed);
             simulation.network().options(LinkOptions.hostile().withLoss(0.2));
             cluster.start();
@@ -241,7 +242,7 @@ class ReplicaFormationTest extends ReplicaTest {
      */
     @Test
     void aReplacedStorageWaitsForSoManyMembersThatOneKnowsEveryWrite() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId behind = others(leader).get(0);
             PeerId replaced = others(leader).get(1);

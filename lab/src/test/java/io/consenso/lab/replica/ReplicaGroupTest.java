@@ -17,6 +17,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaGroupTest extends ReplicaTest {
     @Test
     void r39_aGroupOfOneLeadsItselfAndSurvivesCrashes() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId only = start(1, seed);
             List<String> acknowledged = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
@@ -144,7 +145,7 @@ class ReplicaGroupTest extends ReplicaTest {
     /** All writes of a closed replica must reach the disk before the next replica opens the same log. */
     @Test
     void aGroupThatIsClosedAndOpenedAgainAtOnceFindsEverythingThatItWrote() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             simulation = new io.consenso.testkit.simulation.Simulation(seed);
             Groups groups = new Groups(PeerId.of("alone"));
             groups.open("busy");
@@ -365,7 +366,7 @@ class ReplicaGroupTest extends ReplicaTest {
      */
     @Test
     void candidatesOnSlowLinksDoNotSplitTheVotesAgainAndAgain() {
-        for (int seed = 1; seed <= 40; seed++) {
+        for (int seed = 1; seed <= Seeds.share(40); seed++) {
             prepare(5, seed);
             delayMessages(125, 1);
             cluster.start();

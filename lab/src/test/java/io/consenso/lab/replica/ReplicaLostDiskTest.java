@@ -10,6 +10,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.testkit.simulation.SimulatedDisk;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     void s41_aReplicaWithAnEmptyDiskWaitsAndReturnsWithOneCall() {
         for (int trailing : new int[] {0, 1_000}) {
             options.trailingEntries(trailing);
-            for (long seed = 1; seed <= 5; seed++) {
+            for (long seed = 1; seed <= Seeds.share(5); seed++) {
                 PeerId leader = start(3, seed);
                 PeerId lost = others(leader).get(0);
                 proposeMany(leader, 10, "a");
@@ -102,7 +103,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** The new storage still waits. It needs no other configuration to be added. */
     @Test
     void theNextLeaderAddsAMemberWhoseOldStorageWasRemoved() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(5, seed);
             PeerId lost = others(leader).get(0);
             propose(leader, "a");
@@ -123,7 +124,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** The leader fails after the new storage has answered it, but before the group has removed the old one. */
     @Test
     void theCallIsRepeatedOnTheNextLeader() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
             PeerId lost = others(leader).get(0);
             PeerId other = others(leader, lost).get(0);
@@ -150,7 +151,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** One of the two still knows the lost storage of the other one, which already leads the group. */
     @Test
     void twoLostDisksAreReplacedOneAfterTheOther() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(5, seed);
             PeerId first = others(leader).get(0);
             PeerId second = others(leader).get(1);

@@ -17,6 +17,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** The leader is a member that the returning replica does not know. */
     @Test
     void aReplicaReturnsAfterAllOthersWereReplaced() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(3, 5, seed);
             propose(leader, "before");
             PeerId lagging = others(leader, N4, N5).get(0);
@@ -197,7 +198,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** The log of one replica still names the lost storage of another one. The two must be able to go on alone. */
     @Test
     void aReplicaReturnsAfterAnotherOneGotANewStorage() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(4, 4, seed);
             PeerId lagging = others(leader).get(0);
             PeerId renewed = others(leader).get(1);
@@ -226,7 +227,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** After a restart, the new storage does not know yet which entries are committed. The other one knows the lost one. */
     @Test
     void aNewStorageIsAcceptedAfterARestart() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(4, 4, seed);
             PeerId lagging = others(leader).get(0);
             PeerId renewed = others(leader).get(1);
@@ -252,7 +253,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** One replica knows only that another one was removed, but not that it has returned with a new storage. */
     @Test
     void aReplicaAnswersARemovedOneThatHasReturned() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(4, 4, seed);
             PeerId lagging = others(leader).get(0);
             PeerId renewed = others(leader).get(1);
@@ -275,7 +276,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** The new leader finds the change in a log entry of the old one. */
     @Test
     void aChangeThatTheNextLeaderCompletesIsNotReportedAsRefused() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(3, 3, seed);
             propose(leader, "before");
             run(500);
@@ -346,7 +347,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     /** The last messages of the lost storage arrive when the leader already asks for the new one. */
     @Test
     void aLateMessageOfTheLostStorageDoesNotPreventTheChange() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(4, 4, seed);
             PeerId renewed = others(leader).get(1);
             propose(leader, "before");

@@ -10,6 +10,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void aVoterIsReplacedUnderLoadAndNoCommandFails() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(4, seed);
             PeerId old = others(leader, N4).get(0);
             PeerId client = others(leader, N4, old).get(0);
@@ -85,7 +86,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void allMembersAreReplacedInOneCall() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(6, seed);
             proposeMany(leader, 20, "before");
             Membership members = change(leader, now -> {
@@ -105,7 +106,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void theMembersSurviveARestartOfAllReplicas() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(5, seed);
             PeerId old = others(leader, N4, N5).get(0);
             propose(leader, "before");
@@ -124,7 +125,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void aReplicaWithALostDiskReturnsUnderItsName() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(3, seed);
             PeerId lost = others(leader).get(0);
             proposeMany(leader, 20, "before");
@@ -145,7 +146,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     /** The leader still sends messages to the removed member. The new storage must not process them. */
     @Test
     void aReplicaReturnsWithANewDiskImmediatelyAfterItsRemoval() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = startWithOthersWaiting(3, seed);
             PeerId lost = others(leader).get(0);
             proposeMany(leader, 20, "before");
@@ -160,7 +161,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void aMemberThatWasDownWhenItWasRemovedLearnsIt() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(4, seed);
             PeerId removed = others(leader, N4).get(0);
             cluster.crash(removed);
@@ -201,7 +202,7 @@ class ReplicaMembershipTest extends ReplicaTest {
     @Test
     void aNewMemberFetchesASnapshot() {
         options.trailingEntries(0);
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startWithOthersWaiting(5, seed);
             proposeMany(leader, 50, "before");
             change(leader, now -> now.withVoter(N4, "n4"));
@@ -284,7 +285,7 @@ class ReplicaMembershipTest extends ReplicaTest {
 
     @Test
     void aLeaderRemovesItself() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithOthersWaiting(3, seed);
             propose(leader, "before");
             Membership members = change(leader, now -> now.without(leader));

@@ -10,6 +10,7 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * applied to the state that it was computed from.
  */
 class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
-    private static final int SEEDS = 10;
+    private static final int SEEDS = Seeds.share(10);
 
     private final Map<PeerId, List<String>> executed = new HashMap<>();
     private Consumer<Command> beforeExecution = request -> {};

@@ -20,6 +20,7 @@ import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -63,7 +64,7 @@ class ReplicaProposalTest extends ReplicaTest {
 
     @Test
     void commandsOfOneReplicaAreAppliedInItsOrderThroughALeaderCrash() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId follower = others(leader).get(0);
             List<CompletableFuture<Bytes>> answers = new ArrayList<>();
@@ -85,7 +86,7 @@ class ReplicaProposalTest extends ReplicaTest {
 
     @Test
     void commandsOfOneReplicaAreAppliedInItsOrderOverALinkThatLosesDoublesAndReorders() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
             simulation.network().options(LinkOptions.hostile().withLoss(0.2).withDuplication(0.3));
             PeerId follower = others(leader).get(0);
@@ -337,7 +338,7 @@ class ReplicaProposalTest extends ReplicaTest {
     /** Source: GigaPaxos, commit 3918f87. */
     @Test
     void r33_aCommandIsAppliedOnceWhenItsLeaderFailsBeforeTheAnswer() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId proposer = others(leader).get(0);
             PeerId other = others(leader, proposer).get(0);
@@ -357,7 +358,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void r33_aCommandWhoseSessionComesBySnapshotIsAnsweredAndAppliedOnce() {
         options.trailingEntries(0);
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = start(3, seed);
             PeerId proposer = others(leader).get(0);
             propose(proposer, "first");
@@ -486,7 +487,7 @@ class ReplicaProposalTest extends ReplicaTest {
     @Test
     void aCommandThatASnapshotJumpedOverAlongWithTheEndOfItsSessionIsNotAppliedAgain() {
         options.sessionTtl(Duration.ofMinutes(1)).trailingEntries(0);
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId leader = start(3, seed);
             PeerId proposer = others(leader).get(0);
             propose(proposer, "first");

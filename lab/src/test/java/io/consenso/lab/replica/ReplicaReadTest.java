@@ -17,6 +17,7 @@ import io.consenso.raft.Raft;
 import io.consenso.raft.RaftOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     @Test
     void everyReplicaSeesAWriteThatWasAcknowledgedElsewhereJustBefore() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             start(3, seed);
             for (int i = 0; i < 60; i++) {
                 long position = propose(cluster.peers().get(i % 3), "c" + i);
@@ -45,7 +46,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     @Test
     void r07_aDeposedLeaderInAMinorityNeverServesAStaleRead() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId old = start(3, seed);
             acknowledged = propose(old, "before");
             simulation.network().isolate(old);
@@ -71,7 +72,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     @Test
     void s05_aNewLeaderServesNoReadBeforeItKnowsWhatIsCommitted() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             PeerId old = start(3, seed);
             propose(old, "a");
             acknowledged = propose(old, "acknowledged just before the crash");
@@ -92,7 +93,7 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void s06_aReadRightAfterARestartSeesEverythingAcknowledgedBefore() {
         for (int size : new int[] {1, 3}) {
-            for (long seed = 1; seed <= 10; seed++) {
+            for (long seed = 1; seed <= Seeds.share(10); seed++) {
                 PeerId leader = start(size, seed);
                 proposeMany(leader, 5, "c");
                 acknowledged = propose(leader, "last");
@@ -111,7 +112,7 @@ class ReplicaReadTest extends ReplicaTest {
 
     @Test
     void r30_readsWhoseMessagesAreLostAreAskedAgainAndRoundsNeverMix() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             start(3, seed);
             simulation
                     .network()
@@ -350,7 +351,7 @@ class ReplicaReadTest extends ReplicaTest {
     @Test
     void queriesThatMayBeOldShareARoundAndAreNeverOlder() {
         Duration age = Duration.ofMillis(300);
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId first = start(3, seed);
             propose(first, "first");
             List<Long> acknowledgedAt = new ArrayList<>(List.of(simulation.now()));

@@ -14,6 +14,7 @@ import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ class ReplicaRegressionTest extends EngineTest {
      */
     @Test
     void aLeaderIsElectedWhereARoundTripTakesAThirdOfTheElectionTimeout() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             try (Simulation simulation = new Simulation(seed)) {
                 simulation
                         .network()
@@ -121,7 +122,7 @@ class ReplicaRegressionTest extends EngineTest {
     @Test
     void aKilledLeaderWhoseConnectionsCloseIsReplacedWellWithinAnElectionTimeout() {
         int slow = 0;
-        for (long seed = 1; seed <= 60; seed++) {
+        for (long seed = 1; seed <= Seeds.share(60); seed++) {
             Duration took = failOver(seed, 1);
             // Sometimes two replicas request votes at the same time and split them. One of them soon tries again.
             assertThat(took).as("seed %s", seed).isLessThan(Duration.ofMillis(600));

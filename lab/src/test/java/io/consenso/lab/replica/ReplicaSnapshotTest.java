@@ -17,6 +17,7 @@ import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.trial.Seeds;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -346,7 +347,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     @Test
     void aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER);
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = start(3, seed);
             PeerId slow = others(leader).get(0);
             hooks(slow).apply = command -> {

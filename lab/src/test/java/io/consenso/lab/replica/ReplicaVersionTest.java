@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ class ReplicaVersionTest extends ReplicaTest {
 
     @Test
     void theVersionRisesWhenTheLastMemberRunsTheNewBuild() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             startOld(3, 0, seed);
             Map<PeerId, List<String>> before = new HashMap<>();
             cluster.peers()
@@ -113,7 +114,7 @@ class ReplicaVersionTest extends ReplicaTest {
 
     @Test
     void anOlderBuildDoesNotStartAfterTheVersionHasRisen() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= Seeds.share(5); seed++) {
             PeerId leader = startOld(3, 0, seed);
             cluster.peers().forEach(peer -> restartAs(peer, 2));
             awaitVersion(2);

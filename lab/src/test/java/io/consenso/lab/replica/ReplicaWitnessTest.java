@@ -12,6 +12,7 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.spi.Entry;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ class ReplicaWitnessTest extends ReplicaTest {
 
     @Test
     void s69_theGroupSurvivesTheLossOfEitherReplicaWithData() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithWitness(3, seed, WITNESS);
             PeerId other = otherThan(leader);
             proposeMany(leader, 20, "with both");
@@ -111,7 +112,7 @@ class ReplicaWitnessTest extends ReplicaTest {
 
     @Test
     void s69_aWitnessIsReplacedUnderLoad() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithWitness(4, seed, WITNESS, N4);
             CompletableFuture<Membership> changed =
                     cluster.changeMembership(leader, now -> now.without(WITNESS).withWitness(N4, "n4"));
@@ -131,7 +132,7 @@ class ReplicaWitnessTest extends ReplicaTest {
 
     @Test
     void s69_aReplicaWithALostDiskIsReplaced() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             PeerId leader = startWithWitness(3, seed, WITNESS);
             PeerId lost = otherThan(leader);
             proposeMany(leader, 20, "before");

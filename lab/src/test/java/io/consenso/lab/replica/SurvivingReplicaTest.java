@@ -12,6 +12,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -84,7 +85,7 @@ class SurvivingReplicaTest extends ReplicaTest {
 
     @Test
     void theSurvivorKeepsItsEntriesAndAcceptsNewMembers() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.share(10); seed++) {
             stopAfterCommands(5, seed);
             continueAlone(N3);
             propose(N3, "alone");

@@ -3,6 +3,7 @@
 package io.consenso.lab.simulate;
 
 import io.consenso.examples.Protocol;
+import io.consenso.testkit.trial.Seeds;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -13,7 +14,7 @@ class CoordinationTrialTest {
     @TestFactory
     Stream<DynamicTest> everyPromiseIsKept() {
         long first = Long.getLong("consenso.seed", 1);
-        long count = Long.getLong("consenso.seeds", 10);
+        long count = Long.getLong("consenso.seeds", Seeds.share(10));
         return Stream.of(Protocol.values())
                 .flatMap(protocol -> LongStream.range(first, first + count)
                         .mapToObj(seed -> DynamicTest.dynamicTest(

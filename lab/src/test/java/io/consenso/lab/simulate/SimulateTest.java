@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulateTest {
@@ -54,6 +55,7 @@ class SimulateTest {
         assertThat(run(2, "--faults=crash,leaf")).containsExactly("simulate: unknown kind of fault: leaf");
     }
 
+    @Tag("long")
     @Test
     void allStylesOfReplicationRunUnderTheSameSeeds() {
         List<String> lines = run(0, "--engine=both", "--style=all", "--seed=8", "--faulty-seconds=5", "--threads=1");
@@ -64,6 +66,7 @@ class SimulateTest {
                 .endsWith("6 passed, 0 failed");
     }
 
+    @Tag("long")
     @Test
     void recipesRunOnBothEngines() {
         List<String> lines = run(0, "--recipes", "--engine=both", "--seed=8", "--threads=1");
