@@ -56,6 +56,7 @@ class FaultShrinkTest extends EngineTest {
             .withKinds(KINDS)
             .withSwarm(false);
 
+    @Tag("long")
     @Test
     void aStateMachineThatForgetsWhenItIsRestoredShowsAfterOneRestart() {
         assertThatShrinks(this::diverges, 1);
