@@ -10,11 +10,13 @@ import io.consenso.coordination.service.FencedLock;
 import io.consenso.coordination.service.Grant;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.Node;
+import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +70,10 @@ final class LockNode {
                 .listen(settings.listen())
                 .build();
         Files.createDirectories(settings.data());
+        if (isOfFirstRelease()) {
+            continueFirstRelease(network);
+            return;
+        }
         // tag::start[]
         CoordinationMachine machine = new CoordinationMachine();
         try (var node = Node.start(NettyTransport.bind(network), RocksStorage.at(settings.data()));
@@ -80,6 +86,28 @@ final class LockNode {
             takeTurns(coordination.lock("file"));
         }
         // end::start[]
+    }
+
+    /** The build fce074c0 gave its storage and its group the name of the cluster. */
+    private boolean isOfFirstRelease() throws IOException {
+        Path identity = settings.data().resolve("STORAGE");
+        return Files.exists(identity)
+                && Files.readAllLines(identity, StandardCharsets.ISO_8859_1).contains("cluster " + CLUSTER);
+    }
+
+    /** Keeps the stored names. A new group would begin with token 1, which the file refuses. */
+    private void continueFirstRelease(NettyOptions network) throws IOException, InterruptedException {
+        RocksOptions storage = RocksOptions.builder().cluster(CLUSTER).build();
+        CoordinationOptions options = CoordinationOptions.of(settings.self()).withLease(settings.lease());
+        CoordinationMachine machine = new CoordinationMachine();
+        try (var node = Node.start(NettyTransport.bind(network), RocksStorage.at(settings.data(), storage));
+                var replica = node.replica(CLUSTER)
+                        .engine(settings.engine())
+                        .stateMachine(machine)
+                        .start();
+                var coordination = Coordination.on(replica, machine, options)) {
+            takeTurns(coordination.lock("file"));
+        }
     }
 
     // tag::turns[]

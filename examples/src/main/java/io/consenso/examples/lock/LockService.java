@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
@@ -35,7 +36,6 @@ public final class LockService {
     public static final String FILE = "file";
 
     private static final List<String> NODES = List.of("a", "b", "c");
-    private static final Duration LEASE = Duration.ofSeconds(2);
 
     private LockService() {}
 
@@ -122,28 +122,50 @@ public final class LockService {
         }
     }
 
+    /**
+     * Runs one node. A peer without a host is on this machine. With {@code --file}, {@code --data} is the directory of
+     * this node; otherwise it contains the directories of all nodes and the file.
+     */
     @Command(description = "Runs one node.", hidden = true)
     int node(
             @Option(names = "--id", required = true) String id,
             @Option(names = "--peers", required = true) String peers,
-            @Option(names = "--listen", required = true) String listen,
+            @Option(names = "--listen") String listen,
             @Option(names = "--data", required = true) Path data,
+            @Option(names = "--file") Path file,
             @Option(names = "--engine", required = true) String engine,
-            @Option(names = "--turn-ms", required = true) long turnMillis)
+            @Option(names = "--lease-ms", defaultValue = "2000") long leaseMillis,
+            @Option(names = "--turn-ms", required = true) long turnMillis,
+            @Option(names = "--parent") Long parent)
             throws IOException, InterruptedException {
         LocalProcess.exitWithParent();
+        if (parent != null) {
+            exitWith(parent);
+        }
         Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
-        HostPort.parsePeers(peers).forEach((peer, address) -> addresses.put(PeerId.of(peer), address));
+        HostPort.parsePeers(peers.replaceAll("=(\\d+)(?=,|$)", "=127.0.0.1:$1"))
+                .forEach((peer, address) -> addresses.put(PeerId.of(peer), address));
+        InetSocketAddress own = addresses.get(PeerId.of(id));
+        if (own == null) {
+            throw new IllegalArgumentException("--id " + id + " is not among --peers");
+        }
         new LockNode(new LockNode.Settings(
                         PeerId.of(id),
                         addresses,
-                        HostPort.parse(listen),
-                        data.resolve(id),
-                        data.resolve(FILE),
+                        listen == null ? own : HostPort.parse(listen),
+                        file == null ? data.resolve(id) : data,
+                        file == null ? data.resolve(FILE) : file,
                         Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT),
-                        LEASE,
+                        Duration.ofMillis(leaseMillis),
                         Duration.ofMillis(turnMillis)))
                 .run();
         return CommandLine.ExitCode.OK;
+    }
+
+    private static void exitWith(long pid) {
+        var unused = ProcessHandle.of(pid)
+                .map(ProcessHandle::onExit)
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenRun(() -> System.exit(1));
     }
 }
