@@ -12,7 +12,6 @@ import io.consenso.testkit.machine.DecidingRegisterMachine;
 import io.consenso.testkit.machine.PrimaryRegisterMachine;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.trial.Campaign;
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
@@ -107,7 +106,7 @@ public abstract class TrialContract {
 
     private TrialReport run(int threads) {
         return new Campaign(trial())
-                .seeds(7, Seeds.share(4))
+                .seeds(7, 4)
                 .threads(threads)
                 .run()
                 .report();

@@ -5,6 +5,7 @@ package io.consenso.lab.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("try") // a connection works until it is closed
 class BenchClusterTest {
     /** All threads of a replica may be daemon threads. They do not keep its process running. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"consenso-raft", "consenso-paxos"})
     void replicasRunUntilTheyAreStopped(String system, @TempDir Path directory) throws Exception {

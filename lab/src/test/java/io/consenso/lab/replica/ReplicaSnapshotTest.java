@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -580,6 +581,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     /** A replica that never finishes its restore, or that is down, must use only a bounded part of the disk. */
+    @Tag("long")
     @Test
     void theLogDoesNotGrowForEverBehindAReplicaThatDoesNotCatchUp() {
         long bytesMax = 50_000;
