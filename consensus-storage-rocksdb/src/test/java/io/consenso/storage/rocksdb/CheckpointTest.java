@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +124,7 @@ final class CheckpointTest {
     }
 
     /** Each start repeats a record. Its copies get to all places of the files. */
+    @Tag("long")
     @Test
     void keepsWhatIsNeededOverManyShortRuns() throws IOException {
         Random random = new Random(Long.getLong("consenso.seed", 1));

@@ -37,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -49,6 +50,7 @@ final class RocksStorageTest {
     @TempDir
     Path root;
 
+    @Tag("long")
     @Test
     void keepsWritesThatAKilledProcessAcknowledged() throws Exception {
         Path directory = root.resolve("killed");

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.lab.Table;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs short versions of the comparisons, and checks the claims of docs/choosing-an-engine.md. */
 final class CompareTest {
     private static final Effort SHORT = new Effort(1, 1, Duration.ofSeconds(1));
 
+    @Tag("long")
     @Test
     void lossCostsBothEnginesThroughputAndStopsNeither() {
         Table table = measured(new LossyLinks(), 8);
@@ -24,6 +26,7 @@ final class CompareTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aHangOfTheLeadersDiskIsNotSeenByClients() {
         Table table = measured(new StalledDisk(), 6);
@@ -35,6 +38,7 @@ final class CompareTest {
         }
     }
 
+    @Tag("long")
     @Test
     void onlyPaxosElectsTheOneThatReachesAllWhenItIsBehind() {
         Table table = measured(new FailOver(), 8);
@@ -46,6 +50,7 @@ final class CompareTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aSmallWriteQuorumDoesNotWaitForSlowFollowers() {
         Table table = measured(new SlowFollowers(), 4);
