@@ -1,0 +1,63 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.counter;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.examples.HostPort;
+import io.consenso.examples.Protocol;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Runs {@link Counter} for the script {@code examples/counter}. Directories that began with storage format 1 have their
+ * count in a group of another name, so this class continues that group instead.
+ */
+final class CounterLauncher {
+    private static final String OLD_GROUP = "default";
+    private static final String PEERS = "a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003";
+
+    private CounterLauncher() {}
+
+    /** The arguments are the id of the peer and the name of the engine. */
+    public static void main(String[] args) throws Exception {
+        PeerId self = PeerId.of(args[0]);
+        Path directory = Path.of("data/counter", args[1], args[0]);
+        if (!hasOldGroup(directory, self)) {
+            Counter.main(args);
+            return;
+        }
+        Map<PeerId, InetSocketAddress> peers = new HashMap<>();
+        HostPort.parsePeers(PEERS).forEach((peer, address) -> peers.put(PeerId.of(peer), address));
+        try (var node = Node.start(NettyTransport.bind(self, peers), RocksStorage.at(directory));
+                var replica = node.replica(OLD_GROUP)
+                        .engine(Protocol.named(args[1]).engine(Protocol.ELECTION_TIMEOUT))
+                        .stateMachine(new Counter())
+                        .options(ReplicaOptions.builder()
+                                .requestTimeout(Duration.ofMinutes(5))
+                                .build())
+                        .start()) {
+            System.out.println(
+                    self + " counts " + replica.propose(Bytes.ofLong(1)).get().toLong());
+            System.in.read();
+        }
+    }
+
+    private static boolean hasOldGroup(Path directory, PeerId self) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (RocksStorage storage = RocksStorage.open(directory, self)) {
+            return storage.groups().contains(OLD_GROUP);
+        }
+    }
+}
