@@ -61,7 +61,9 @@ public final class Smoke implements Callable<Integer> {
                 new MembersScenario(),
                 new UpgradeScenario(),
                 new LostMajorityScenario(),
-                new LockScenario());
+                new LockScenario(),
+                new MigrationScenario(false),
+                new MigrationScenario(true));
     }
 
     /** A test with real nodes. It throws if it fails. */
@@ -81,6 +83,15 @@ public final class Smoke implements Callable<Integer> {
          * @param data the directory for the nodes' data and logs
          */
         void run(Path launcher, Protocol protocol, Path data) throws Exception;
+    }
+
+    /** A scenario lacks something that it needs. That is no failure. */
+    static final class NotRun extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NotRun(String reason) {
+            super(reason);
+        }
     }
 
     /** The first argument is the script that starts a node. The others are those of the command line. */
@@ -134,6 +145,10 @@ public final class Smoke implements Callable<Integer> {
             scenario.run(launcher, protocol, data);
             DirectoryTree.delete(data);
             print("PASS %s (%.0f s)", name, (System.nanoTime() - began) / 1e9);
+            return true;
+        } catch (NotRun e) {
+            DirectoryTree.delete(data);
+            print("NOT RUN %s: %s", name, e.getMessage());
             return true;
         } catch (Throwable e) {
             print("FAIL %s: %s; data and logs are in %s", name, e, data);

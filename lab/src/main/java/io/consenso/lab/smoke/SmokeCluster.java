@@ -63,9 +63,10 @@ final class SmokeCluster implements AutoCloseable {
      *
      * @param launcher the command that starts a node, without its options
      */
-    static SmokeCluster withBuilds(List<String> launcher, Protocol protocol, Path data) throws IOException {
+    static SmokeCluster withBuilds(List<String> launcher, Protocol protocol, Path data, List<String> flags)
+            throws IOException {
         List<Integer> ports = LocalCluster.freePorts(2 * IDS.size());
-        return new SmokeCluster(launcher, protocol, data, List.of(), ports, Map.of(), Map.of());
+        return new SmokeCluster(launcher, protocol, data, flags, ports, Map.of(), Map.of());
     }
 
     /** Creates a cluster whose last node is connected to the others by a link with this rate. */
@@ -186,13 +187,13 @@ final class SmokeCluster implements AutoCloseable {
 
     /** Adds the node to the group, or changes its address if it is a member. */
     void add(NewNode joining) throws InterruptedException {
-        changeMembers("ADDMEMBER", joining.node().id(), joining.address());
+        administer("ADDMEMBER", joining.node().id(), joining.address());
         members.add(joining.node());
     }
 
     /** Removes the node from the group and stops its process. */
     void remove(NodeProcess removed) throws InterruptedException {
-        changeMembers("REMOVEMEMBER", removed.id());
+        administer("REMOVEMEMBER", removed.id());
         members.remove(removed);
         removed.stop();
     }
@@ -212,7 +213,7 @@ final class SmokeCluster implements AutoCloseable {
         node.stop();
         DirectoryTree.delete(data.resolve(node.id()));
         node.start();
-        changeMembers("REPLACEDISK", node.id());
+        administer("REPLACEDISK", node.id());
     }
 
     /** Stops all nodes, deletes the data of the others, and continues the group with this one. */
@@ -236,7 +237,13 @@ final class SmokeCluster implements AutoCloseable {
         survivor.start();
     }
 
-    private void changeMembers(String command, String... words) throws InterruptedException {
+    /** Makes the node the leader. */
+    void transferTo(NodeProcess node) throws InterruptedException {
+        administer("TRANSFER", node.id());
+        await(node.id() + " as the leader", () -> leader().equals(Optional.of(node)));
+    }
+
+    private void administer(String command, String... words) throws InterruptedException {
         await(command + " " + List.of(words), () -> {
             try (Jedis leader = leader().orElseThrow().connect()) {
                 leader.sendCommand(() -> command.getBytes(StandardCharsets.UTF_8), words);

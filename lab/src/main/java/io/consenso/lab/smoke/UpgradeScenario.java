@@ -5,97 +5,181 @@ package io.consenso.lab.smoke;
 import io.consenso.examples.Protocol;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
+import redis.clients.jedis.Jedis;
 
 /**
- * The nodes are replaced by a new build, one after the other, while clients write. One node returns to the old build in
- * between. The old build is an earlier commit, which {@code lab/old-build} builds.
+ * The nodes of f99a2ee3 are replaced by the current build, one after the other, while clients write. Each build leads
+ * the other and sends it snapshots. One node returns to the old build before the version of the group rises, and is
+ * refused after it.
  */
 final class UpgradeScenario implements Smoke.Scenario {
     private static final int WRITERS = 4;
-    private static final int NOT_AVAILABLE = 3;
-    private static final int NEW_VERSION = 2;
+    private static final String COMPRESS = "--compress-snapshots";
+
+    /** A value that an uncompressed snapshot contains as it is. */
+    private static final String TEXT = "text ".repeat(200);
 
     @Override
     public String name() {
-        return "upgrade from an earlier build";
+        return "upgrade from f99a2ee3";
     }
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        Optional<String> old = oldBuild(launcher);
-        if (old.isEmpty()) {
-            Smoke.print("  NOT RUN: there is no earlier build");
-            return;
-        }
-        // The environment selects the build at each start of a node.
-        List<String> selected =
-                List.of("sh", "-c", "exec \"${KV_BUILD:-" + old.get() + "}\" node \"$@\" $KV_FLAGS", "node");
-        Map<String, String> newBuild = Map.of(
-                "KV_BUILD", launcher.toAbsolutePath().toString(), "KV_FLAGS", "--supported-version " + NEW_VERSION);
-        try (SmokeCluster cluster = SmokeCluster.withBuilds(selected, protocol, data)) {
+        Builds builds = Builds.of("f99a2ee3", launcher);
+        try (SmokeCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
+            try (Jedis jedis = cluster.awaitLeader().connect()) {
+                jedis.set("text", TEXT);
+            }
             Pauses pauses = new Pauses();
             Load load = new Load(cluster, WRITERS, began -> pauses.acknowledged());
             try (load) {
-                NodeProcess first = cluster.nodes().get(0);
-                restart(cluster, first, newBuild);
-                restart(cluster, first, Map.of());
-                for (NodeProcess node : cluster.nodes()) {
-                    requireOldVersion(node);
-                    restart(cluster, node, newBuild);
-                }
-                cluster.await(
-                        "the new version on all nodes",
-                        () -> cluster.nodes().stream().allMatch(node -> node.number("version") == NEW_VERSION));
+                Upgrade upgrade = new Upgrade(cluster, builds, data);
+                upgrade.mixBuilds();
+                upgrade.holdAndGoBack();
+                upgrade.raiseLibrary();
                 Smoke.print(
                         "  all nodes upgraded; longest pause without an acknowledged write: %d ms",
                         pauses.takeMillis());
-                requireRefused(cluster, first);
-                restart(cluster, first, newBuild);
+                upgrade.refuseOldBuild();
+                upgrade.raiseApplication();
             }
             load.check(1_000);
             cluster.stop();
         }
     }
 
-    private static void restart(SmokeCluster cluster, NodeProcess node, Map<String, String> build) throws Exception {
-        node.stop();
-        node.start(build);
-        cluster.awaitCaughtUp(node);
-    }
+    /** The steps, in their order. */
+    private static final class Upgrade {
+        private final SmokeCluster cluster;
+        private final Builds builds;
+        private final Path data;
+        private final NodeProcess a;
+        private final NodeProcess b;
+        private final NodeProcess c;
 
-    private static void requireOldVersion(NodeProcess node) {
-        if (node.number("version") >= NEW_VERSION) {
-            throw new IllegalStateException(
-                    "the group has the new version although " + node.id() + " does not support it");
-        }
-    }
+        /** The current build with all that the old one lacks: a format of the library, and a version of commands. */
+        private final Map<String, String> upgraded;
 
-    /** Starts the old build, which does not support the version of the group any more. */
-    private static void requireRefused(SmokeCluster cluster, NodeProcess node) throws Exception {
-        node.stop();
-        node.start();
-        cluster.await("the end of the old build", () -> !node.isRunning());
-        if (node.logLines().stream().noneMatch(line -> line.contains("the group uses version " + NEW_VERSION))) {
-            throw new IllegalStateException("the log of " + node.id() + " does not say why it did not start");
+        Upgrade(SmokeCluster cluster, Builds builds, Path data) {
+            this.cluster = cluster;
+            this.builds = builds;
+            this.data = data;
+            a = cluster.nodes().get(0);
+            b = cluster.nodes().get(1);
+            c = cluster.nodes().get(2);
+            upgraded = builds.currentWith(COMPRESS, "--supported-version=2");
         }
-    }
 
-    /** Returns the script that starts the old build; empty if the history of the repository is missing. */
-    private static Optional<String> oldBuild(Path launcher) throws IOException, InterruptedException {
-        Path script = launcher.resolveSibling("../lab/old-build").normalize();
-        Process building = new ProcessBuilder(script.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String printed = new String(building.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        int exit = building.waitFor();
-        if (exit != 0 && exit != NOT_AVAILABLE) {
-            throw new IllegalStateException("lab/old-build failed with exit code " + exit);
+        void mixBuilds() throws Exception {
+            cluster.transferTo(c);
+            a.stop();
+            startFromSnapshot(a, upgraded);
+            restart(b, upgraded);
+            cluster.transferTo(a);
+            // Only new builds can send it the snapshot.
+            c.stop();
+            startFromSnapshot(c, Builds.RELEASED);
+            requireVersion(1, 1);
         }
-        return exit == 0 ? Optional.of(printed) : Optional.empty();
+
+        void holdAndGoBack() throws Exception {
+            cluster.transferTo(b);
+            restart(a, builds.currentWith(COMPRESS, "--library-version=1"));
+            restart(c, upgraded);
+            awaitSnapshotsAfter(b.number("commit_index"));
+            requireVersion(1, 1);
+            requireSnapshot(c, false);
+            start(c, upgraded);
+            restart(a, Builds.RELEASED);
+        }
+
+        void raiseLibrary() throws Exception {
+            restart(a, builds.currentWith(COMPRESS));
+            awaitEverywhere("library_version");
+            requireVersion(2, 1);
+            awaitSnapshotsAfter(b.number("commit_index"));
+            requireSnapshot(b, true);
+            startFromSnapshot(b, upgraded);
+        }
+
+        void refuseOldBuild() throws Exception {
+            a.stop();
+            a.start(Builds.RELEASED);
+            cluster.await("the end of the old build", () -> !a.isRunning());
+            if (count(a, "the group uses version 1 of the application and version 2 of the library") == 0) {
+                throw new IllegalStateException("the log of " + a.id() + " does not say why it did not start");
+            }
+        }
+
+        void raiseApplication() throws Exception {
+            start(a, upgraded);
+            awaitEverywhere("version");
+        }
+
+        private void restart(NodeProcess node, Map<String, String> build) throws Exception {
+            node.stop();
+            start(node, build);
+        }
+
+        private void start(NodeProcess node, Map<String, String> build) throws Exception {
+            node.start(build);
+            cluster.awaitCaughtUp(node);
+        }
+
+        /** Starts the node when the others have deleted the entries that it needs, so that it fetches a snapshot. */
+        private void startFromSnapshot(NodeProcess node, Map<String, String> build) throws Exception {
+            long installed = count(node, "snapshot installed");
+            awaitSnapshotsAfter(cluster.awaitLeader().number("commit_index") + 2 * Builds.TRAILING_ENTRIES);
+            start(node, build);
+            if (count(node, "snapshot installed") == installed) {
+                throw new IllegalStateException(node.id() + " has caught up without a snapshot");
+            }
+        }
+
+        private void awaitSnapshotsAfter(long index) throws InterruptedException {
+            cluster.await(
+                    "snapshots after index " + index,
+                    () -> cluster.nodes().stream()
+                            .filter(NodeProcess::isRunning)
+                            .allMatch(node -> node.number("snapshot_index") > index));
+        }
+
+        private void awaitEverywhere(String field) throws InterruptedException {
+            cluster.await(
+                    field + " 2 on all nodes",
+                    () -> cluster.nodes().stream().allMatch(node -> node.number(field) == 2));
+        }
+
+        /** Checks the version of the group on a node of the current build. */
+        private void requireVersion(int library, int application) {
+            if (b.number("library_version") != library || b.number("version") != application) {
+                throw new IllegalStateException("expected version " + library + " of the library and " + application
+                        + " of the application: " + b.info());
+            }
+        }
+
+        /** Stops the node and checks the format of its newest snapshot. */
+        private void requireSnapshot(NodeProcess node, boolean isCompressed) throws IOException, InterruptedException {
+            node.stop();
+            try (Stream<Path> files = Files.walk(data.resolve(node.id()))) {
+                Path newest = files.filter(file -> file.toString().endsWith(".snapshot"))
+                        .max(Comparator.naturalOrder())
+                        .orElseThrow();
+                if (Files.readString(newest, StandardCharsets.ISO_8859_1).contains(TEXT) == isCompressed) {
+                    throw new IllegalStateException(newest + (isCompressed ? " is not" : " is") + " compressed");
+                }
+            }
+        }
+
+        private static long count(NodeProcess node, String text) throws IOException {
+            return node.logLines().stream().filter(line -> line.contains(text)).count();
+        }
     }
 }

@@ -1,0 +1,56 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.smoke;
+
+import io.consenso.examples.Protocol;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A released build and the current one. The environment selects one of them at each start of a node.
+ *
+ * @param released the script {@code examples/kv} of the released build, which starts without further variables
+ * @param current that of the current build
+ */
+record Builds(String released, Path current) {
+    static final Map<String, String> RELEASED = Map.of();
+
+    static final int TRAILING_ENTRIES = 20;
+
+    private static final int NO_HISTORY = 3;
+
+    /**
+     * Builds a released commit with {@code lab/old-build}. If the history of the repository is missing, the scenario does
+     * not run, or fails if the variable {@code CI} is set.
+     */
+    static Builds of(String commit, Path launcher) throws IOException, InterruptedException, Smoke.NotRun {
+        Path script = launcher.resolveSibling("../lab/old-build").normalize();
+        Process building = new ProcessBuilder(script.toString(), commit)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String printed = new String(building.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        int exit = building.waitFor();
+        if (exit == NO_HISTORY && System.getenv("CI") == null) {
+            throw new Smoke.NotRun("the history of the repository lacks " + commit);
+        }
+        if (exit != 0) {
+            throw new IllegalStateException("lab/old-build " + commit + " failed with exit code " + exit);
+        }
+        return new Builds(printed, launcher.toAbsolutePath());
+    }
+
+    /** Returns the variables that start the current build, with these further flags. */
+    Map<String, String> currentWith(String... flags) {
+        return Map.of("KV_BUILD", current.toString(), "KV_FLAGS", String.join(" ", flags));
+    }
+
+    /** Returns a cluster that takes snapshots often and keeps little log before them. */
+    SmokeCluster cluster(Protocol protocol, Path data) throws IOException {
+        List<String> launcher = List.of("sh", "-c", "exec \"${KV_BUILD:-$0}\" node \"$@\" $KV_FLAGS", released);
+        return SmokeCluster.withBuilds(
+                launcher, protocol, data, List.of("--snapshot-entries=200", "--trailing-entries=" + TRAILING_ENTRIES));
+    }
+}

@@ -1,0 +1,102 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.smoke;
+
+import io.consenso.examples.Protocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The nodes of fce074c0, which have storage format 1, are replaced by the current build with the same flags while
+ * clients write. The two builds refuse each other's connections. The old nodes serve clients while they have the
+ * majority, and the new ones when all of them run.
+ */
+final class MigrationScenario implements Smoke.Scenario {
+    private static final int WRITERS = 4;
+    private static final int WRITES_PER_STEP = 300;
+
+    private final boolean isAtOnce;
+
+    /** @param isAtOnce whether all nodes are killed together; otherwise they are stopped one after the other */
+    MigrationScenario(boolean isAtOnce) {
+        this.isAtOnce = isAtOnce;
+    }
+
+    @Override
+    public String name() {
+        return "upgrade from fce074c0, " + (isAtOnce ? "after kill -9 of all nodes" : "node by node");
+    }
+
+    @Override
+    public void run(Path launcher, Protocol protocol, Path data) throws Exception {
+        Builds builds = Builds.of("fce074c0", launcher);
+        try (SmokeCluster cluster = builds.cluster(protocol, data)) {
+            cluster.start();
+            AtomicLong acknowledged = new AtomicLong();
+            Load load = new Load(cluster, WRITERS, began -> acknowledged.incrementAndGet());
+            try (load) {
+                cluster.await(
+                        "a snapshot and a log after it on all nodes",
+                        () -> cluster.nodes().stream().allMatch(MigrationScenario::hasSnapshotAndLog));
+                if (isAtOnce) {
+                    replaceAll(cluster, builds);
+                } else {
+                    replaceEach(cluster, builds, acknowledged);
+                }
+                awaitWrites(cluster, acknowledged);
+            }
+            load.check(WRITES_PER_STEP);
+            cluster.stop();
+        }
+    }
+
+    private static boolean hasSnapshotAndLog(NodeProcess node) {
+        long snapshot = node.number("snapshot_index");
+        return snapshot > 0 && node.number("applied_index") > snapshot;
+    }
+
+    private static void replaceAll(SmokeCluster cluster, Builds builds) throws IOException, InterruptedException {
+        cluster.nodes().forEach(node -> node.process().destroyForcibly());
+        for (NodeProcess node : cluster.nodes()) {
+            node.kill();
+            node.start(builds.currentWith());
+        }
+    }
+
+    private static void replaceEach(SmokeCluster cluster, Builds builds, AtomicLong acknowledged) throws Exception {
+        NodeProcess last = cluster.nodes().get(cluster.nodes().size() - 1);
+        for (NodeProcess node : cluster.nodes()) {
+            node.stop();
+            node.start(builds.currentWith());
+            if (!node.equals(last)) {
+                String refusal = last.id() + " runs a build of storage format 1";
+                cluster.await("'" + refusal + "' in the log of " + node.id(), () -> hasLogged(node, refusal));
+            }
+            if (node.equals(cluster.nodes().get(0))) {
+                // The first new node misses these writes.
+                awaitWrites(cluster, acknowledged);
+            }
+        }
+        for (NodeProcess node : cluster.nodes()) {
+            cluster.awaitCaughtUp(node);
+            if (hasLogged(node, "dropped an invalid frame")) {
+                throw new IllegalStateException(node.id() + " has received a frame of the other build");
+            }
+        }
+    }
+
+    private static void awaitWrites(SmokeCluster cluster, AtomicLong acknowledged) throws InterruptedException {
+        long goal = acknowledged.get() + WRITES_PER_STEP;
+        cluster.await(WRITES_PER_STEP + " further writes", () -> acknowledged.get() >= goal);
+    }
+
+    private static boolean hasLogged(NodeProcess node, String text) {
+        try {
+            return node.logLines().stream().anyMatch(line -> line.contains(text));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
