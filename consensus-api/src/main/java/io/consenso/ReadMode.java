@@ -5,6 +5,7 @@ package io.consenso;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The consistency of a query: which commands it sees at least. */
 public final class ReadMode {
@@ -72,6 +73,30 @@ public final class ReadMode {
     /** Returns whether a lease of the leader may replace the round trip to a quorum. */
     public boolean trustsLease() {
         return trustsLease;
+    }
+
+    /** @deprecated Use the constants. This returns only {@link #LINEARIZABLE} and {@link #LOCAL}. */
+    @Deprecated
+    public static ReadMode[] values() {
+        return new ReadMode[] {LINEARIZABLE, LOCAL};
+    }
+
+    /** @deprecated Use the constants. This accepts only the names of the {@link #values}. */
+    @Deprecated
+    public static ReadMode valueOf(String name) {
+        return Stream.of(values())
+                .filter(mode -> mode.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no read mode is named '" + name + "'"));
+    }
+
+    /** @deprecated Compare with the constants, or use {@link #toString}. */
+    @Deprecated
+    public String name() {
+        if (equals(LINEARIZABLE)) {
+            return "LINEARIZABLE";
+        }
+        return equals(LOCAL) ? "LOCAL" : toString();
     }
 
     @Override

@@ -62,14 +62,15 @@ public interface Engine<M> {
      * Hands leadership over to this voter. Until it leads, this replica remains leader and reports the voter as
      * {@link Progress#successor()}. Ignored if this replica does not lead, if the voter cannot lead at once, or if a
      * hand-over is in progress. If the voter does not lead within an election timeout, this replica goes on as leader.
+     * By default, always ignored.
      */
-    void transferLeadership(PeerId to);
+    default void transferLeadership(PeerId to) {}
 
     /**
      * Hands leadership over to the voter that can lead soonest, because this replica will stop. Ignored if the other
-     * voters cannot elect a leader without this replica.
+     * voters cannot elect a leader without this replica. By default, always ignored.
      */
-    void resign();
+    default void resign() {}
 
     /**
      * Changes the members of the group. Ignored if this replica does not lead, if it is handing over, or if {@link
@@ -86,11 +87,11 @@ public interface Engine<M> {
     /**
      * Reports that this leader proposes nothing, because too many bytes wait for its disk, while other replicas can
      * still write. Called repeatedly as long as this is true. A leader that is blocked for as long as an election takes
-     * should hand over.
+     * should hand over. By default, ignored.
      *
      * @param nanos how long the disk has not completed a write
      */
-    void blockedByDisk(long nanos);
+    default void blockedByDisk(long nanos) {}
 
     /** Reports that all changes up to and including this {@link Ready#batch()} are durable. */
     void persisted(long batch);

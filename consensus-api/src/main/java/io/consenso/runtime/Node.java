@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,10 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
+    private final PeerId self;
     private final Transport transport;
     private final Storage storage;
     private final Host host;
     private final LogLane log;
+    private final Closeable shared;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
 
@@ -45,11 +48,20 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(Transport transport, Storage storage, Host host) {
+    private Node(PeerId self, Transport transport, Storage storage, Host host, LogLane log, Closeable shared) {
+        this.self = self;
         this.transport = transport;
         this.storage = storage;
         this.host = host;
-        log = new LogLane(storage, host);
+        this.log = log;
+        this.shared = shared;
+    }
+
+    /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
+    static Node borrowing(PeerId self, Transport transport, Storage storage, Host host, LogLane log, Closeable loan) {
+        Node node = new Node(self, transport, storage, host, log, loan);
+        node.replicasClosed = true;
+        return node;
     }
 
     /**
@@ -65,7 +77,15 @@ public final class Node implements AutoCloseable {
     /** Opens the storage and returns a node that uses this source of time, randomness and threads. */
     public static Node start(Transport transport, Storage.Provider storage, Host host) throws IOException {
         try {
-            return new Node(transport, storage.open(transport.self()), host);
+            PeerId self = transport.self();
+            Storage opened = storage.open(self);
+            LogLane log = new LogLane(opened, host);
+            return new Node(self, transport, opened, host, log, () -> {
+                try (opened) {
+                    transport.close();
+                    log.close();
+                }
+            });
         } catch (Throwable t) {
             transport.close();
             throw t;
@@ -74,15 +94,19 @@ public final class Node implements AutoCloseable {
 
     /** Returns the id of this process. */
     public PeerId self() {
-        return transport.self();
+        return self;
     }
 
     /** Returns a builder for this process's replica of a group. The name of the group is the same on all members. */
     public Replica.Builder replica(String group) {
+        return new Replica.Builder(this, requireUnreserved(group));
+    }
+
+    static String requireUnreserved(String group) {
         if (group.startsWith(Transport.FROM_CLIENT) || group.startsWith(Transport.TO_CLIENT)) {
             throw new IllegalArgumentException("the name '" + group + "' is reserved for the frames of clients");
         }
-        return new Replica.Builder(this, group);
+        return group;
     }
 
     /**
@@ -125,14 +149,7 @@ public final class Node implements AutoCloseable {
                 return;
             }
         }
-        closeShared();
-    }
-
-    private void closeShared() throws IOException {
-        try (storage) {
-            transport.close();
-            log.close();
-        }
+        shared.close();
     }
 
     /** Reserves a group for one replica, or for its removal, until {@link #release}. */
@@ -164,7 +181,7 @@ public final class Node implements AutoCloseable {
             }
         }
         try {
-            closeShared();
+            shared.close();
         } catch (IOException e) {
             LOG.error("{}: closing the storage failed", self(), e);
         }

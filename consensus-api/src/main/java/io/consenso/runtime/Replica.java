@@ -19,6 +19,7 @@ import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * callbacks of checkpoints, and listeners run on other threads.
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
- * completes within 200 ms after its deadline, even if the state machine or up to seven callbacks never return. Only
+ * completes within 300 ms after its deadline, even if the state machine or up to seven callbacks never return. Only
  * {@link #close()} waits for running code.
  */
 public final class Replica implements AutoCloseable {
@@ -152,6 +153,17 @@ public final class Replica implements AutoCloseable {
                             new ClientServer(parts, this, loop, requests.remote(), snapshots.server()));
         }
         loop.wake();
+    }
+
+    /**
+     * Returns a builder for a replica without a {@link Node}. Set its id, voters, transport and storage. Several replicas
+     * may share the transport and the storage. The caller closes them after the replicas.
+     *
+     * @deprecated Use {@link Node#replica}.
+     */
+    @Deprecated
+    public static Builder builder() {
+        return new Builder();
     }
 
     /**
@@ -536,9 +548,10 @@ public final class Replica implements AutoCloseable {
 
     /** Collects the settings of a replica. Engine and state machine are required. */
     public static final class Builder {
-        private final Node node;
-        private final String group;
-        private Collection<PeerId> voters;
+        private final @Nullable Node owner;
+        private final BorrowedParts borrowed = new BorrowedParts();
+        private String group = "default";
+        private Collection<PeerId> voters = List.of();
         private @Nullable EngineFactory<?> engine;
         private @Nullable ReplicatedState state;
         private ReplicaOptions options = ReplicaOptions.defaults();
@@ -549,9 +562,13 @@ public final class Replica implements AutoCloseable {
         private final List<ReplicaListener> listeners = new ArrayList<>();
 
         Builder(Node node, String group) {
-            this.node = node;
+            owner = node;
             this.group = group;
             voters = node.transport().peers();
+        }
+
+        private Builder() {
+            owner = null;
         }
 
         /**
@@ -634,6 +651,53 @@ public final class Replica implements AutoCloseable {
             return this;
         }
 
+        /** @deprecated Use {@link Node#replica}. Default: {@code default}. */
+        @Deprecated
+        public Builder group(String name) {
+            requireNoNode("group");
+            group = Node.requireUnreserved(name);
+            return this;
+        }
+
+        /** @deprecated Use a {@link Node}, which takes the id from its transport. */
+        @Deprecated
+        public Builder self(PeerId peer) {
+            requireNoNode("self");
+            borrowed.self = Objects.requireNonNull(peer);
+            return this;
+        }
+
+        /** @deprecated Give it to {@link Node#start}. */
+        @Deprecated
+        public Builder transport(Transport carrier) {
+            requireNoNode("transport");
+            borrowed.transport = Objects.requireNonNull(carrier);
+            return this;
+        }
+
+        /** @deprecated Give it to {@link Node#start}. */
+        @Deprecated
+        public Builder storage(Storage store) {
+            requireNoNode("storage");
+            borrowed.storage = Objects.requireNonNull(store);
+            return this;
+        }
+
+        /** @deprecated Give it to {@link Node#start}. Default: {@link Host#system()}. */
+        @Deprecated
+        public Builder host(Host source) {
+            requireNoNode("host");
+            borrowed.host = Objects.requireNonNull(source);
+            return this;
+        }
+
+        private void requireNoNode(String setting) {
+            if (owner != null) {
+                throw new IllegalStateException(
+                        "." + setting + "(...) is only for Replica.builder(); the node has set it");
+            }
+        }
+
         /**
          * Restores the newest snapshot and starts the replica.
          *
@@ -645,8 +709,12 @@ public final class Replica implements AutoCloseable {
          * @throws IOException if the storage cannot be read or its data is damaged
          */
         public Replica start() throws IOException {
+            return owner == null ? borrowed.start(group, this::startOn) : startOn(owner);
+        }
+
+        private Replica startOn(Node node) throws IOException {
             GroupSetup<?> setup = new GroupSetup<>(
-                    joins ? Optional.empty() : Optional.of(founders()),
+                    joins ? Optional.empty() : Optional.of(founders(node)),
                     required(engine, "engine"),
                     witnesses.contains(node.self())
                             ? new Replication.Witness()
@@ -654,7 +722,7 @@ public final class Replica implements AutoCloseable {
             node.acquire(group);
             Replica replica;
             try {
-                replica = new Replica(parts(), setup);
+                replica = new Replica(parts(node), setup);
             } catch (Throwable t) {
                 node.release(group);
                 throw t;
@@ -663,7 +731,7 @@ public final class Replica implements AutoCloseable {
             return replica;
         }
 
-        private Membership founders() {
+        private Membership founders(Node node) {
             Membership membership = Membership.of(voters, witnesses);
             if (!membership.contains(node.self())) {
                 throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
@@ -678,7 +746,7 @@ public final class Replica implements AutoCloseable {
             return membership;
         }
 
-        private Parts parts() {
+        private Parts parts(Node node) {
             ReplicaHost host = new ReplicaHost(node.host());
             Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
             Version version = witnesses.contains(node.self())
@@ -697,7 +765,7 @@ public final class Replica implements AutoCloseable {
             }
         }
 
-        private static <T> T required(@Nullable T part, String name) {
+        static <T> T required(@Nullable T part, String name) {
             if (part == null) {
                 throw new IllegalStateException("a replica needs ." + name + "(...)");
             }

@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spi;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,8 +44,19 @@ public interface Host {
         return lane(name);
     }
 
-    /** Blocks the calling thread until the future completes, but not longer than this time. */
-    void await(CompletableFuture<?> future, long nanosMax);
+    /**
+     * Blocks the calling thread until the future completes, but not longer than this time. By default, waits in real
+     * time. A host with virtual time runs its tasks instead.
+     */
+    default void await(CompletableFuture<?> future, long nanosMax) {
+        try {
+            future.get(nanosMax, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | CancellationException | TimeoutException e) {
+            // The caller checks the result.
+        }
+    }
 
     /** Runs tasks one at a time, in the order of submission. Each task sees the changes of the previous ones. */
     interface Lane extends Executor, AutoCloseable {

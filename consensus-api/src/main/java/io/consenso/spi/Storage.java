@@ -6,6 +6,8 @@ import io.consenso.PeerId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The log and the snapshots of all groups of a process. */
 public interface Storage extends Closeable {
@@ -40,6 +42,18 @@ public interface Storage extends Closeable {
      */
     void write(List<GroupBatch> batches) throws IOException;
 
+    /** @deprecated Use {@link #write(List)}. This calls it and passes on what it throws. The node never calls this. */
+    @Deprecated
+    default void write(List<GroupBatch> batches, Consumer<Optional<Throwable>> then) {
+        Optional<Throwable> thrown = Optional.empty();
+        try {
+            write(batches);
+        } catch (Throwable t) {
+            thrown = Optional.of(t);
+        }
+        then.accept(thrown);
+    }
+
     /**
      * Returns whether enough space is free for commands. If not, the node soon writes only what elections and changes
      * of the members need, so the storage must keep a reserve of several megabytes. The node calls this after each
@@ -56,8 +70,11 @@ public interface Storage extends Closeable {
      *
      * @throws IOException if it is unknown whether the group is deleted. Close and open the storage before you try
      *     again
+     * @throws UnsupportedOperationException by default. Nothing is deleted
      */
-    void removeGroup(String group) throws IOException;
+    default void removeGroup(String group) throws IOException {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot remove a group");
+    }
 
     /** Releases files and locks. Calling it again has no effect. */
     @Override

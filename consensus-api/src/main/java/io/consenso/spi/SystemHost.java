@@ -6,13 +6,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -75,17 +71,6 @@ final class SystemHost implements Host {
     @Override
     public Lane lightLane(String name) {
         return new SharedLane(name, true);
-    }
-
-    @Override
-    public void await(CompletableFuture<?> future, long nanosMax) {
-        try {
-            future.get(nanosMax, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | CancellationException | TimeoutException e) {
-            // The caller checks the result.
-        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // timers are never cancelled, and their tasks catch all exceptions

@@ -12,6 +12,9 @@ import java.util.Set;
  * Carries frames between the processes of one cluster, for all groups.
  *
  * <p>It may drop, delay, repeat and reorder frames. It never changes a frame, and never reports a wrong sender.
+ *
+ * <p>Implement {@link #self}, {@link #address} and {@link #peers}. By default they throw {@link
+ * UnsupportedOperationException}, and only the deprecated {@code Replica.builder()} works without them.
  */
 public interface Transport extends Closeable {
     /** Precedes the name of the group in frames from clients. A transport must deliver no other frames of clients. */
@@ -21,19 +24,25 @@ public interface Transport extends Closeable {
     String TO_CLIENT = "reply/";
 
     /** Returns the id of this process. */
-    PeerId self();
+    default PeerId self() {
+        throw missing("self");
+    }
 
     /**
      * Returns the address under which other processes reach this one, in the format that {@link #connect} takes. It
      * never changes.
      */
-    String address();
+    default String address() {
+        throw missing("address");
+    }
 
     /**
      * Returns the peers added so far, when the transport was created or by {@link #connect}, and this process. A peer
      * that only this process received a connection from is not included.
      */
-    Set<PeerId> peers();
+    default Set<PeerId> peers() {
+        throw missing("peers");
+    }
 
     /**
      * Sets the address of a peer, new or known. Never blocks. Has no effect if it is the current one, if the peer is
@@ -41,9 +50,13 @@ public interface Transport extends Closeable {
      *
      * <p>Two processes can exchange frames as soon as one of them has the address of the other.
      *
-     * @throws IllegalArgumentException if the transport cannot parse the address
+     * @throws IllegalArgumentException if the transport cannot parse the address. By default, it
+     *     accepts none
      */
-    void connect(PeerId peer, String address);
+    default void connect(PeerId peer, String address) {
+        throw new IllegalArgumentException(
+                getClass().getName() + " accepts no addresses: it does not implement connect");
+    }
 
     /** Returns the address of a peer or of this process, if it is known. By default, none is. */
     default Optional<String> addressOf(PeerId peer) {
@@ -66,13 +79,20 @@ public interface Transport extends Closeable {
 
     /**
      * Returns the length of the longest frame that {@link #send} does not drop, in bytes. It never changes. A replica
-     * does not start if its options allow longer frames, because it would send such a frame again and again.
+     * does not start if its options allow longer frames, because it would send such a frame again and again. By
+     * default, there is no limit.
      */
-    int frameBytesMax();
+    default int frameBytesMax() {
+        return Integer.MAX_VALUE;
+    }
 
     /** Closes all connections. Calling it again has no effect. */
     @Override
     void close();
+
+    private UnsupportedOperationException missing(String method) {
+        return new UnsupportedOperationException(getClass().getName() + " does not implement Transport." + method);
+    }
 
     /**
      * Receives the frames of a group. Called by several threads of the transport. Must not block or throw. It is faster

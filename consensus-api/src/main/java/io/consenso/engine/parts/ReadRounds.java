@@ -3,10 +3,12 @@
 package io.consenso.engine.parts;
 
 import io.consenso.PeerId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,7 +36,13 @@ public final class ReadRounds {
      * @param id the number of the peer's request, or the id of the read
      * @param trustsLease whether a valid lease is sufficient
      */
-    public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {}
+    public record Reader(Optional<PeerId> from, long id, boolean trustsLease) {
+        /** @deprecated Pass {@code trustsLease}. This passes false. */
+        @Deprecated
+        public Reader(Optional<PeerId> from, long id) {
+            this(from, id, false);
+        }
+    }
 
     /** Receives the result of each read. */
     public interface Answers {
@@ -57,6 +65,12 @@ public final class ReadRounds {
         this.readIndex = readIndex;
         this.answers = answers;
         this.lease = lease;
+    }
+
+    /** @deprecated Pass a {@link ReadLease}. This uses one that is never valid. */
+    @Deprecated
+    public ReadRounds(LongSupplier readIndex, Answers answers) {
+        this(readIndex, answers, new ReadLease(new LeaseTerms(OptionalDouble.empty(), Duration.ZERO), () -> 0));
     }
 
     /** Returns the number of the newest round; 0 before the first one. */

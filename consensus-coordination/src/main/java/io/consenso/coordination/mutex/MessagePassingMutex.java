@@ -16,7 +16,8 @@ import java.util.function.Function;
  *
  * @param <M> the messages of the algorithm
  */
-abstract class MessagePassingMutex<M> implements ExpiringMutex {
+@SuppressWarnings("deprecation")
+abstract class MessagePassingMutex<M> implements BoundedMutex {
     // Ten years. Added to a time of the clock, this does not overflow.
     private static final Duration DEADLINE_MAX = Duration.ofDays(3_650);
 

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>The process may be paused after a call of {@link #isHeld} and continue when another process is the holder. So the
  * protected resource must refuse a {@link #token} that is smaller than one it has seen.
  */
-public final class Grant {
+@SuppressWarnings("deprecation")
+public final class Grant extends Hold {
     private final CoordinationClient client;
     private final PendingAcquire acquire;
     private final long token;
@@ -25,11 +26,13 @@ public final class Grant {
     }
 
     /** Returns the name of the lock, semaphore or leader latch. */
+    @Override
     public String name() {
         return acquire.key().name();
     }
 
     /** Returns the fencing token, larger than those of all earlier grants of this name. */
+    @Override
     public long token() {
         return token;
     }
@@ -37,6 +40,7 @@ public final class Grant {
     /**
      * Returns whether this process can still rely on the grant, by its own clock. Once false, the result stays false.
      */
+    @Override
     public boolean isHeld() {
         if (!isOver && !client.lease().isValid()) {
             isOver = true;
@@ -49,6 +53,7 @@ public final class Grant {
      * Returns a future that completes when the lease expires before this process has released the grant. It never
      * fails.
      */
+    @Override
     public CompletableFuture<Void> lost() {
         return lost.copy();
     }
@@ -57,6 +62,7 @@ public final class Grant {
      * Releases the grant. {@link #isHeld} returns false from now on. The future never fails. It completes when the
      * group has released the grant, or when the lease has expired if the group cannot be reached. Idempotent.
      */
+    @Override
     public CompletableFuture<Void> release() {
         isReleased = true;
         isOver = true;

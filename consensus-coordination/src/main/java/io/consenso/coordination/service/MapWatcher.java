@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import org.slf4j.LoggerFactory;
+
 /** Receives the changes of a {@link SharedMap}. Called on the client's lane. Must not block or throw. */
 public interface MapWatcher {
     /** An entry has changed. Called once for each change, in the order of the log. */
@@ -9,7 +11,18 @@ public interface MapWatcher {
 
     /**
      * The replica has restored a snapshot, so some changes may have been missed. Read the entries again. Later changes
-     * are reported as usual.
+     * are reported as usual. Every watcher must implement this method, or {@link #onJump}.
      */
-    void onMissedChanges();
+    default void onMissedChanges() {
+        onJump();
+    }
+
+    /** @deprecated Implement {@link #onMissedChanges}, which calls this by default. By default, this logs an error. */
+    @Deprecated
+    default void onJump() {
+        LoggerFactory.getLogger(MapWatcher.class)
+                .error(
+                        "{} may have missed changes, but does not implement onMissedChanges",
+                        getClass().getName());
+    }
 }

@@ -10,4 +10,5 @@ import io.consenso.Bytes;
  * @param value the value
  * @param version the version, larger than those of all earlier writes to any map
  */
-public record VersionedValue(Bytes value, long version) {}
+@SuppressWarnings("deprecation")
+public record VersionedValue(Bytes value, long version) implements Versioned {}

@@ -12,4 +12,5 @@ import io.consenso.PeerId;
  * @param message the decoded message
  * @param <M> the engines' messages
  */
-public record Envelope<M>(PeerId from, PeerId to, M message) {}
+@SuppressWarnings("deprecation")
+public record Envelope<M>(PeerId from, PeerId to, M message) implements Letter<M> {}

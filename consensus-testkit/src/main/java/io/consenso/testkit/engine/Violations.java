@@ -28,6 +28,12 @@ public final class Violations {
         throw violation;
     }
 
+    /** @deprecated Use {@link #check}. */
+    @Deprecated
+    public void found(String invariant, String seen) {
+        check(false, invariant, () -> seen);
+    }
+
     /** Returns the first violation. */
     public Optional<AssertionError> first() {
         return Optional.ofNullable(first);

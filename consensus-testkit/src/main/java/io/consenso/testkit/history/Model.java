@@ -71,7 +71,7 @@ public interface Model<S> {
 
     /** As {@link #of(Supplier)}, but the predicate decides whether a received reply agrees with the model. */
     static Model<?> of(Supplier<? extends ReplicatedState> machine, BiPredicate<Operation, Bytes> explains) {
-        return new StateMachineModel(machine.get(), operation -> Optional.empty(), explains);
+        return new StateMachineModel(machine.get(), (operation, index) -> Optional.empty(), explains);
     }
 
     /**
@@ -84,7 +84,18 @@ public interface Model<S> {
             Supplier<? extends ReplicatedState> machine, Function<Operation, Optional<Applied>> applied) {
         return new StateMachineModel(
                 machine.get(),
-                applied,
+                (operation, index) -> applied.apply(operation),
+                (operation, modelReply) -> operation.reply().equals(modelReply));
+    }
+
+    /** @deprecated Use {@link #ofApplied}. This is {@link #of(Supplier)} with the decisions that the group applied. */
+    @Deprecated
+    static Model<?> ofDecided(
+            Supplier<? extends ReplicatedState> machine, Function<Operation, Optional<Bytes>> decisions) {
+        return new StateMachineModel(
+                machine.get(),
+                (operation, index) ->
+                        Optional.of(new Applied(new Command(index, 0, 0, 0, Bytes.EMPTY), decisions.apply(operation))),
                 (operation, modelReply) -> operation.reply().equals(modelReply));
     }
 }

@@ -15,13 +15,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 
 /** Uses a state machine as a {@link Model}. It restores snapshots to change between states. */
 final class StateMachineModel implements Model<StateMachineModel.State> {
     private final ReplicatedState machine;
-    private final Function<Operation, Optional<Applied>> applied;
+    private final BiFunction<Operation, Long, Optional<Applied>> applied;
     private final BiPredicate<Operation, Bytes> explains;
     private final State initial;
     /** The current state of the machine; a step from it needs no restore. */
@@ -29,7 +29,7 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
 
     StateMachineModel(
             ReplicatedState machine,
-            Function<Operation, Optional<Applied>> applied,
+            BiFunction<Operation, Long, Optional<Applied>> applied,
             BiPredicate<Operation, Bytes> explains) {
         this.machine = machine;
         this.applied = applied;
@@ -88,7 +88,7 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
     }
 
     private Bytes apply(Operation operation, long index) {
-        Optional<Applied> original = applied.apply(operation);
+        Optional<Applied> original = applied.apply(operation, index);
         Command command = original.map(Applied::command)
                 .map(stamp -> new Command(
                         stamp.index(),

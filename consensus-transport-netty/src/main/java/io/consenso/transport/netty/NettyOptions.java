@@ -18,6 +18,40 @@ public final class NettyOptions {
         this.set = set;
     }
 
+    /** @deprecated Use {@link #builder}. */
+    @Deprecated
+    public NettyOptions(
+            String cluster,
+            PeerId self,
+            InetSocketAddress listen,
+            Map<PeerId, InetSocketAddress> peers,
+            int frameBytesMax,
+            long outboundBytesMax,
+            Duration handshakeTimeout,
+            Duration reconnectMin,
+            Duration reconnectMax,
+            Duration idleTimeout,
+            int threads) {
+        this(builder(self, including(self, listen, peers))
+                .cluster(cluster)
+                .listen(listen)
+                .frameBytesMax(frameBytesMax)
+                .outboundBytesMax(outboundBytesMax)
+                .handshakeTimeout(handshakeTimeout)
+                .reconnect(reconnectMin, reconnectMax)
+                .idleTimeout(idleTimeout)
+                .threads(threads)
+                .build()
+                .set);
+    }
+
+    private static Map<PeerId, InetSocketAddress> including(
+            PeerId self, InetSocketAddress listen, Map<PeerId, InetSocketAddress> peers) {
+        Map<PeerId, InetSocketAddress> all = new HashMap<>(peers);
+        all.putIfAbsent(self, listen);
+        return all;
+    }
+
     private static final int MIB = 1 << 20;
 
     /**
@@ -113,6 +147,60 @@ public final class NettyOptions {
 
     public Optional<TlsOptions> tls() {
         return set.tls;
+    }
+
+    /** @deprecated Use {@link #builder}. */
+    @Deprecated
+    public static NettyOptions of(PeerId self, Map<PeerId, InetSocketAddress> peers) {
+        return builder(self, peers).build();
+    }
+
+    /** @deprecated Use {@link Builder#cluster}. */
+    @Deprecated
+    public NettyOptions withCluster(String name) {
+        return toBuilder().cluster(name).build();
+    }
+
+    /** @deprecated Use {@link Builder#listen}. */
+    @Deprecated
+    public NettyOptions withListen(InetSocketAddress address) {
+        return toBuilder().listen(address).build();
+    }
+
+    /** @deprecated Use {@link Builder#frameBytesMax}. */
+    @Deprecated
+    public NettyOptions withFrameBytesMax(int bytes) {
+        return toBuilder().frameBytesMax(bytes).build();
+    }
+
+    /** @deprecated Use {@link Builder#outboundBytesMax}. */
+    @Deprecated
+    public NettyOptions withOutboundBytesMax(long bytes) {
+        return toBuilder().outboundBytesMax(bytes).build();
+    }
+
+    /** @deprecated Use {@link Builder#handshakeTimeout}. */
+    @Deprecated
+    public NettyOptions withHandshakeTimeout(Duration timeout) {
+        return toBuilder().handshakeTimeout(timeout).build();
+    }
+
+    /** @deprecated Use {@link Builder#reconnect}. */
+    @Deprecated
+    public NettyOptions withReconnect(Duration min, Duration max) {
+        return toBuilder().reconnect(min, max).build();
+    }
+
+    /** @deprecated Use {@link Builder#idleTimeout}. */
+    @Deprecated
+    public NettyOptions withIdleTimeout(Duration timeout) {
+        return toBuilder().idleTimeout(timeout).build();
+    }
+
+    /** @deprecated Use {@link Builder#threads}. */
+    @Deprecated
+    public NettyOptions withThreads(int count) {
+        return toBuilder().threads(count).build();
     }
 
     /** Collects settings. Each one that is not set keeps its default. */

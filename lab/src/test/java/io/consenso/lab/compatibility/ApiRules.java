@@ -62,7 +62,7 @@ final class ApiRules {
             }
         }
         for (String modifier : List.of("static", "final", "sealed", "abstract", "erased")) {
-            if (!before.is(modifier) && after.is(modifier)) {
+            if (!before.is(modifier) && after.is(modifier) && isNoticed(modifier, before, isExtensible)) {
                 return Optional.of("became " + modifier);
             }
         }
@@ -71,6 +71,15 @@ final class ApiRules {
             return Optional.of("is no longer protected, as the methods that override it are");
         }
         return Optional.empty();
+    }
+
+    /** Some new modifiers restrict only subtypes. They break nothing if a program could not write one. */
+    private static boolean isNoticed(String modifier, Line before, boolean isExtensible) {
+        return switch (modifier) {
+            case "final", "abstract" -> isExtensible || !isMethod(before);
+            case "sealed" -> !before.is("final");
+            default -> true;
+        };
     }
 
     /** Returns whether a program can implement or extend the type. Its first line is the declaration. */

@@ -189,6 +189,10 @@ class ApiRulesTest {
             public class A<V> { public <W> void m(V a, W b) throws IllegalStateException {} }
             passes
 
+            public final class A { public void m() {} }
+            public sealed class A { public final void m() {} } final class B extends A {}
+            passes
+
             public enum A { X }
             public enum A { X {} }
             passes

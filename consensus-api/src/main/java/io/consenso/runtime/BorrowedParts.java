@@ -1,0 +1,101 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import static io.consenso.runtime.Replica.Builder.required;
+
+import io.consenso.PeerId;
+import io.consenso.spi.Host;
+import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts a replica for the deprecated {@code Replica.builder()}, on a node of its own. The transport and the storage
+ * remain the caller's.
+ */
+final class BorrowedParts {
+    /**
+     * A storage takes one write at a time, so all its replicas share one lane. The references are weak, because the
+     * replicas of a simulated process that crashes are never closed. Guards itself and the groups of each value.
+     */
+    private static final Map<Storage, WeakReference<Users>> USERS = new WeakHashMap<>();
+
+    @Nullable
+    PeerId self;
+
+    @Nullable
+    Transport transport;
+
+    @Nullable
+    Storage storage;
+
+    Host host = Host.system();
+
+    private record Users(Host host, LogLane log, Set<String> groups) {}
+
+    interface Start {
+        Replica on(Node node) throws IOException;
+    }
+
+    Replica start(String group, Start start) throws IOException {
+        PeerId peer = required(self, "self");
+        Transport carrier = required(transport, "transport");
+        Storage store = required(storage, "storage");
+        Loan loan = new Loan(join(store, group), group);
+        try {
+            return start.on(Node.borrowing(peer, carrier, store, host, loan.users.log(), loan::end));
+        } catch (Throwable t) {
+            loan.end();
+            throw t;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // another host is another simulated process
+    private Users join(Storage store, String group) {
+        synchronized (USERS) {
+            WeakReference<Users> known = USERS.get(store);
+            Users users = known == null ? null : known.get();
+            if (users == null || users.host() != host || users.groups().isEmpty()) {
+                users = new Users(host, new LogLane(store, host), new HashSet<>());
+                USERS.put(store, new WeakReference<>(users));
+            }
+            if (!users.groups().add(group)) {
+                throw new IllegalStateException("the replica of group '" + group + "' is not closed");
+            }
+            return users;
+        }
+    }
+
+    /** The use of a storage by one replica. */
+    private static final class Loan {
+        private final Users users;
+        private final String group;
+        private boolean hasEnded;
+
+        Loan(Users users, String group) {
+            this.users = users;
+            this.group = group;
+        }
+
+        /** The last user closes the lane. Calling it again has no effect. */
+        void end() {
+            boolean isLast;
+            synchronized (USERS) {
+                isLast = !hasEnded
+                        && users.groups().remove(group)
+                        && users.groups().isEmpty();
+                hasEnded = true;
+            }
+            if (isLast) {
+                users.log().close();
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.compatibility;
+
+import static io.consenso.lab.compatibility.ReleasedApiTest.PROMISE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles and runs all Java code of the README and the guides of fce074c0. The files in {@code blocks} are that code,
+ * unchanged. The Java files are frames around it: a line {@code // block NAME} stands for a block.
+ */
+class ReleasedProgramsTest {
+    private static final Path PROGRAMS = Path.of("src/test/resources/released/fce074c0/programs");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theProgramsOfTheFirstReleaseCompileAndRun() throws IOException, InterruptedException {
+        compile(writeSources());
+
+        // Each trial also prints a summary, which contains times.
+        assertThat(run().replaceAll("from seed .*\\R", "")).as(PROMISE).isEqualToNormalizingNewlines("""
+                raft [counts 1, counts 2, counts 3]
+                paxos [counts 1, counts 2, counts 3]
+                the counter passed its trial
+                added: 1, read: 1
+                added: 2, read: 2
+                held: true, appended: true
+                held: true, appended: true
+                an old token is accepted: false
+                holds file
+                held after giving up: false
+                the bank passed its trial
+                the careless bank is found: true
+                the bank keeps the contract: true
+                [yours, taken by ada]
+                door codes: 2
+                [soup for ada]
+                generals: 4 decide [attack]
+                vector: 4 decide [[of p1, of p2, of p3, of p4]]
+                consensus: 4 decide [of p1]
+                """);
+    }
+
+    private List<String> writeSources() throws IOException {
+        List<Path> unused = new ArrayList<>(files(".txt"));
+        List<String> sources = new ArrayList<>();
+        for (Path frame : files(".java")) {
+            StringBuilder text = new StringBuilder();
+            for (String line : Files.readAllLines(frame)) {
+                if (line.strip().startsWith("// block ")) {
+                    Path block = PROGRAMS.resolve("blocks/" + line.strip().substring("// block ".length()) + ".txt");
+                    unused.remove(block);
+                    text.append(completed(Files.readString(block)));
+                } else {
+                    text.append(line).append('\n');
+                }
+            }
+            Path source = directory.resolve(PROGRAMS.relativize(frame));
+            Files.createDirectories(source.getParent());
+            sources.add(Files.writeString(source, text).toString());
+        }
+        assertThat(unused).as("blocks without a frame").isEmpty();
+        return sources;
+    }
+
+    /** Replaces the fixed ports of the README by free ones, and fills the gap that Getting started leaves. */
+    private static String completed(String block) throws IOException {
+        try (ServerSocket a = freePort();
+                ServerSocket b = freePort();
+                ServerSocket c = freePort()) {
+            return block.replace(", 7001)", ", " + a.getLocalPort() + ")")
+                    .replace(", 7002)", ", " + b.getLocalPort() + ")")
+                    .replace(", 7003)", ", " + c.getLocalPort() + ")")
+                    .replace("peers = ...;", "peers = PEERS;");
+        }
+    }
+
+    private static ServerSocket freePort() throws IOException {
+        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    private void compile(List<String> sources) {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH));
+        arguments.addAll(sources);
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status =
+                ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
+        assertThat(status)
+                .withFailMessage(
+                        "%s Programs of fce074c0 do not compile:%n%s",
+                        PROMISE, messages.toString(StandardCharsets.UTF_8))
+                .isZero();
+    }
+
+    /** Runs the programs in a process whose working directory is temporary, and returns what they print. */
+    private String run() throws IOException, InterruptedException {
+        Path out = directory.resolve("out");
+        Path errors = directory.resolve("errors");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dconsenso.seed=1",
+                        "-Djava.io.tmpdir=" + directory,
+                        "-Dlogback.configurationFile="
+                                + PROGRAMS.resolve("logback.xml").toAbsolutePath(),
+                        "-cp",
+                        directory + File.pathSeparator + CLASS_PATH,
+                        "Programs")
+                .directory(directory.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(errors.toFile())
+                .start();
+        try {
+            boolean hasSucceeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
+            assertThat(hasSucceeded)
+                    .withFailMessage(
+                            "%s A program of fce074c0 fails or hangs:%n%s%s",
+                            PROMISE, Files.readString(out), Files.readString(errors))
+                    .isTrue();
+            return Files.readString(out);
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(PROGRAMS)) {
+            return all.filter(file -> file.toString().endsWith(suffix)).toList();
+        }
+    }
+}

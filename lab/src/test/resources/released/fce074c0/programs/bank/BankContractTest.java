@@ -1,0 +1,3 @@
+package bank;
+
+// block test-under-every-fault-3

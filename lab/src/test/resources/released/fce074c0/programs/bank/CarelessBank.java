@@ -1,0 +1,5 @@
+package bank;
+
+import io.consenso.*;
+
+// block test-under-every-fault-2

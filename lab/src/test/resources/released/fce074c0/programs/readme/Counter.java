@@ -1,0 +1,3 @@
+package readme;
+
+// block README-1
