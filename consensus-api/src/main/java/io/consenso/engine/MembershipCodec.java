@@ -5,6 +5,7 @@ package io.consenso.engine;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
+import io.consenso.Internal;
 import io.consenso.Membership;
 import io.consenso.Membership.Change;
 import io.consenso.Membership.Member;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 
 /** Encodes a membership for log entries, snapshots and messages. */
 @SuppressWarnings("exports") // only the engines of this project use the methods with ByteString
+@Internal
 public final class MembershipCodec {
     private MembershipCodec() {}
 

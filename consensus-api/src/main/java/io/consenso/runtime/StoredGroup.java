@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.Internal;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads the data of a group from a storage that no node uses, for tools. Changes nothing. */
+@Internal
 public final class StoredGroup {
     private static final long READ_BYTES = 1 << 20;
 

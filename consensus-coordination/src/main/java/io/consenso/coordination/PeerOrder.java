@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination;
 
+import io.consenso.Internal;
 import io.consenso.PeerId;
 import java.util.Comparator;
 import java.util.List;
 
 /** The total order of process names that the algorithms need. Shorter names come first, so p2 comes before p10. */
+@Internal
 public final class PeerOrder {
     /** Compares by length, then alphabetically. */
     public static final Comparator<PeerId> BY_NAME =

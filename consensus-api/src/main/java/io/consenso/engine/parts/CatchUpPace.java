@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import io.consenso.spi.Entry;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  *
  * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member always gains on the log.
  */
+@Internal
 public final class CatchUpPace {
     private static final long NANOS_PER_BYTE = 30;
     private static final long STEP_BYTES = 128 << 10;

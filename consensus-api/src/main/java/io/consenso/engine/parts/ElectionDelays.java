@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import java.util.random.RandomGenerator;
 
 /** Draws the random delays before elections. Each call returns a new value. Not thread-safe. */
+@Internal
 public final class ElectionDelays {
     private final long electionTimeoutNanos;
     private final RandomGenerator random;

@@ -3,12 +3,14 @@
 package io.consenso.engine.parts;
 
 import io.consenso.Bytes;
+import io.consenso.Internal;
 import io.consenso.spi.Entry;
 
 /**
  * Creates log entries from the values in a message header and the payloads that follow the header. The payloads are
  * slices and are not copied. Throws {@link IllegalArgumentException} if the data is invalid.
  */
+@Internal
 public final class EntryReader {
     private final Bytes payloads;
     private int start;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.OptionalLong;
  * request share the next one. The first request number is random, so that a reply to an old request, sent before a
  * restart or to a previous leader, does not match a new request.
  */
+@Internal
 public final class ForwardedReads {
     private final Outbox<?> outbox;
     private final Map<Long, Asked> asked = new LinkedHashMap<>();

@@ -3,6 +3,7 @@
 package io.consenso.engine.parts;
 
 import io.consenso.Bytes;
+import io.consenso.Internal;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param header the encoded message without the payloads
  * @param payloads the concatenated payloads; {@link EntryReader} splits them
  */
+@Internal
 public record HeaderedFrame(Bytes header, Bytes payloads) {
     private static final int PREFIX_MAX = 5;
 

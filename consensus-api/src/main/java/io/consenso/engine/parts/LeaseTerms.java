@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import java.time.Duration;
 import java.util.OptionalDouble;
 
@@ -11,6 +12,7 @@ import java.util.OptionalDouble;
  * @param clockDriftMax the bound on the drift of the clocks, or empty if the group uses no leases
  * @param electionTimeout the election timeout of the engine
  */
+@Internal
 public record LeaseTerms(OptionalDouble clockDriftMax, Duration electionTimeout) {
     /** Throws {@link IllegalArgumentException} if the bound cannot work. */
     public LeaseTerms {

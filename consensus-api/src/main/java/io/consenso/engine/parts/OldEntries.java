@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
+
 /**
  * Tells a leader which of its entries are older than a heartbeat interval. A voter that has not stored them is late. As
  * long as the voters with data are not late, a witness receives only what all of them have. Otherwise, if the leader
  * failed, the witness could have entries that the others lack, and would prevent their election.
  */
+@Internal
 public final class OldEntries {
     private final long intervalNanos;
     private long last;

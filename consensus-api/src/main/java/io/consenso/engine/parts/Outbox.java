@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import io.consenso.PeerId;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress.ReadGrant;
@@ -16,6 +17,7 @@ import java.util.List;
  *
  * @param <M> the engine's message type
  */
+@Internal
 public final class Outbox<M> {
     private List<Send<M>> now = new ArrayList<>();
     private List<Send<M>> afterPersist = new ArrayList<>();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
@@ -10,6 +11,7 @@ import java.util.function.LongSupplier;
  * messages. Each numbered round that a quorum answers extends the lease: a heartbeat in Multi-Paxos, a log entry in
  * Raft. The lease lasts from the time when that round was sent, because the voters answered later.
  */
+@Internal
 public final class ReadLease {
     private final long durationNanos;
     private final LongSupplier clock;

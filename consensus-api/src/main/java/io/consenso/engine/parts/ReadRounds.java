@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
 import io.consenso.PeerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
  * when a round starts share that round. While the leader has a valid {@link ReadLease}, reads that trust it need
  * no round.
  */
+@Internal
 public final class ReadRounds {
     /** A new round may start before the previous one is confirmed. The limit makes reads share rounds under load. */
     private static final int OPEN_ROUNDS_MAX = 2;

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.engine.parts;
 
+import io.consenso.Internal;
+
 /** Counts the messages or entries that were sent but are not confirmed yet, and their total size. */
+@Internal
 public final class Window {
     private long[] indexes = new long[16];
     private long[] sizes = new long[16];

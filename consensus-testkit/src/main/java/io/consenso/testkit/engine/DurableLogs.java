@@ -5,6 +5,7 @@ package io.consenso.testkit.engine;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.consenso.Bytes;
+import io.consenso.Internal;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Reads what engines have written to the disks of whole replicas. */
+@Internal
 public final class DurableLogs {
     /** The field of the runtime's hard state that contains the engine's hard state. */
     private static final int ENGINE_FIELD = 1;

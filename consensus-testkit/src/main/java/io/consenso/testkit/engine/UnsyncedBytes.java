@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.engine;
 
+import io.consenso.Internal;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
@@ -18,6 +19,7 @@ import java.util.Map;
  *
  * @param <M> the engines' messages
  */
+@Internal
 public final class UnsyncedBytes<M> implements EngineObserver<M> {
     private final long bytesMax;
     private final Map<PeerId, Unsynced> replicas = new HashMap<>();

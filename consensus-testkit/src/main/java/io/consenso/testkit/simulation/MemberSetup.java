@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.Internal;
+
 /**
  * How the configuration of a member differs from the others at its next starts.
  *
  * @param kind what differs
  * @param number selects one of several configurations of this kind
  */
+@Internal
 public record MemberSetup(Kind kind, long number) {
     /** The same configuration as all others. */
     public static final MemberSetup AGREED = new MemberSetup(Kind.AGREED, 0);

@@ -3,6 +3,7 @@
 package io.consenso.testkit.simulation;
 
 import io.consenso.ConsensusException;
+import io.consenso.Internal;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * until the change is in force. From the first request on, it also corrects every other change: a request whose outcome
  * is unknown can take effect much later.
  */
+@Internal
 public final class MembershipOperator {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 

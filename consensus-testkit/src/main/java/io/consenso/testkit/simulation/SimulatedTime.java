@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.Internal;
 import java.util.random.RandomGenerator;
 
 /** Calculates with durations in nanoseconds. */
+@Internal
 public final class SimulatedTime {
     private SimulatedTime() {}
 

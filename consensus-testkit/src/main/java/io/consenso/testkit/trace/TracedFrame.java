@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trace;
 
+import io.consenso.Internal;
+
 /**
  * A recorded frame in transit.
  *
@@ -9,4 +11,5 @@ package io.consenso.testkit.trace;
  * @param sentNanos when it was sent
  * @param label its label
  */
+@Internal
 public record TracedFrame(long id, long sentNanos, String label) {}
