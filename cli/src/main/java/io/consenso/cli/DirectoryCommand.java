@@ -88,6 +88,9 @@ abstract class DirectoryCommand extends PrintingCommand {
 
         @Override
         public Integer call() throws IOException {
+            if (Files.exists(data.resolve("STORAGE"))) {
+                RocksStorage.requireClosed(data);
+            }
             try (InputStream in = Files.newInputStream(file);
                     RocksStorage storage = RocksStorage.open(
                             data, id, RocksOptions.builder().cluster(cluster).build())) {

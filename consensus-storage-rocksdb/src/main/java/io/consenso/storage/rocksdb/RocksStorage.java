@@ -167,22 +167,38 @@ public final class RocksStorage implements Storage {
     public static RocksStorage openExisting(Path directory) throws IOException {
         Identity found = Identity.read(directory)
                 .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
-        if (found.format() < Identity.FORMAT) {
-            throw new UnusableStorageException(
-                    directory, "it has format " + found.format() + "; start its node with this build to migrate it");
-        }
+        requireMigrated(directory, found);
         return open(
                 directory,
                 found.self(),
                 RocksOptions.builder().cluster(found.clusterId()).build());
     }
 
-    /** Throws {@link IOException} if the directory is in use, or has never been a storage. It may be damaged. */
+    private static void requireMigrated(Path directory, Identity found) throws UnusableStorageException {
+        if (found.format() < Identity.FORMAT) {
+            throw new UnusableStorageException(
+                    directory, "it has format " + found.format() + "; start its node with this build to migrate it");
+        }
+    }
+
+    /**
+     * Throws {@link IOException} if the directory is in use, has never been a storage, or needs a migration. It may be
+     * damaged.
+     */
     public static void requireClosed(Path directory) throws IOException {
         if (!Files.exists(directory.resolve("STORAGE")) && !Files.exists(directory.resolve("MARK"))) {
             throw new IOException(directory + " is not the directory of a node");
         }
         DirectoryLock.acquire(directory).close();
+        Optional<Identity> found;
+        try {
+            found = Identity.read(directory);
+        } catch (UnusableStorageException damaged) {
+            return;
+        }
+        if (found.isPresent()) {
+            requireMigrated(directory, found.get());
+        }
     }
 
     /**

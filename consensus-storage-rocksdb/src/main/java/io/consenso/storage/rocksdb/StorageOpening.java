@@ -112,6 +112,10 @@ final class StorageOpening {
         }
         DurableFiles.createDirectories(rocks);
         DurableFiles.createDirectories(journal());
+        if (!isNew
+                && RecordFile.manifest(rocks).filter(RecordFile::hangsRocksDb).isPresent()) {
+            throw new UnusableStorageException(directory, "the manifest of RocksDB is damaged");
+        }
         try {
             Database database = Database.open(rocks, options, isNew);
             if (isNew) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDB;
 
 /** A directory of format 1 either opens with all its data, or is refused and stays as it was. */
 final class MigrationTest {
@@ -118,6 +119,16 @@ final class MigrationTest {
         Path moved = Files.move(directory.resolve("log"), elsewhere.resolve("log"));
         Files.createSymbolicLink(directory.resolve("log"), moved);
         assertRefused("'log' is a link or a mount point");
+    }
+
+    @Test
+    void refusesAGroupThatNoReplicaCouldStart() throws Exception {
+        NativeLibrary.load();
+        byte[] key = Keys.of(Keys.STORAGE, 5);
+        try (RocksDB old = RocksDB.open(directory.resolve("log").toString())) {
+            old.put(key, Sealed.seal(key, GroupNames.encode("client/42")));
+        }
+        assertRefused("the name of group 'client/42' is reserved");
     }
 
     @Test

@@ -5,6 +5,7 @@ package io.consenso.examples.kv;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
+import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -57,6 +58,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!Files.isDirectory(data)) {
             throw new NoSuchFileException(data.toString());
         }
+        RocksStorage.requireClosed(data);
         try (Node node = KvNode.open(
                 KvNode.network(id, peers, tls).build(), data, KvNode.storage().build(), false)) {
             SurvivingReplica survivor = new SurvivingReplica(

@@ -3,11 +3,15 @@
 package io.consenso.storage.rocksdb.migration;
 
 import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.DurableFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,11 +59,40 @@ public final class Migration {
      * @param incarnation the incarnation in the file {@code STORAGE}
      * @throws IOException if the old data is damaged, or if the disk is full or fails
      */
+    @SuppressWarnings("try") // the lock is only held
     public void run(long incarnation, Target target) throws IOException {
         LOG.info(
                 "storage {} has format 1; copying it to {}. The old data stays until the copy is complete",
                 directory,
                 copy.getFileName());
+        try (Closeable lock = lockOldDatabase()) {
+            copyOrDiscard(incarnation, target);
+            DurableFiles.rename(copy.resolve("STORAGE"), directory.resolve("STORAGE"));
+        }
+    }
+
+    /**
+     * Takes RocksDB's own lock, which an opening for reading ignores. A process of the old build may have no other one:
+     * it loses the lock of the directory when the application reads or deletes that file.
+     */
+    private Closeable lockOldDatabase() throws IOException {
+        Path file = directory.resolve("log").resolve("LOCK");
+        if (!Files.exists(file)) {
+            return () -> {};
+        }
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+        try {
+            if (channel.tryLock() == null) {
+                throw new IOException("another process has it open");
+            }
+            return channel;
+        } catch (Throwable t) {
+            channel.close();
+            throw t;
+        }
+    }
+
+    private void copyOrDiscard(long incarnation, Target target) throws IOException {
         try {
             requireOneFileSystem();
             DurableFiles.deleteTree(copy);
@@ -70,7 +103,6 @@ public final class Migration {
             discardCopy(failure);
             throw failure;
         }
-        DurableFiles.rename(copy.resolve("STORAGE"), directory.resolve("STORAGE"));
     }
 
     /** A rename can neither replace a mount point nor keep the data behind a link on its disk. */
@@ -89,6 +121,7 @@ public final class Migration {
         try (OldLog log = OldLog.open(directory, storageId, incarnation);
                 Storage storage = target.create(copy)) {
             for (OldLog.Group group : log.groups()) {
+                requireUsable(group.name());
                 log.copy(group, storage);
                 new OldSnapshots(directory, storageId, group).copyTo(storage.snapshots(group.name()));
                 LOG.info(
@@ -100,6 +133,15 @@ public final class Migration {
         }
         // Each part must exist in the copy, because finish() takes a missing one as moved.
         DurableFiles.createDirectories(copy.resolve("snapshots"));
+    }
+
+    /** No replica could start for this group, and after the commit the old build could not run it either. */
+    private static void requireUsable(String group) throws IOException {
+        if (group.startsWith(Transport.FROM_CLIENT) || group.startsWith(Transport.TO_CLIENT)) {
+            throw new IOException(
+                    "the name of group '" + group + "' is reserved for remote clients; with the old build, "
+                            + "copy the state to a group with another name in new directories");
+        }
     }
 
     private void discardCopy(IOException failure) {

@@ -69,16 +69,23 @@ final class OldDatabase implements Closeable {
         if (!Files.exists(directory.resolve("CURRENT"))) {
             throw new IOException("its log is missing, although the storage has been in use");
         }
+        Exception damage;
         try {
-            return new OldDatabase(directory).reaching(acknowledged);
+            if (!TornTail.hangsRocksDb(directory)) {
+                return new OldDatabase(directory).reaching(acknowledged);
+            }
+            damage = new IOException("a manifest or a write-ahead log is damaged");
         } catch (RocksDBException e) {
-            boolean isCorruption = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
-            List<TornTail> tails = isCorruption ? TornTail.find(directory, acknowledged) : List.of();
-            if (tails.isEmpty()) {
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Corruption) {
                 throw refused(e);
             }
-            return openWithout(tails, directory, acknowledged);
+            damage = e;
         }
+        List<TornTail> tails = TornTail.find(directory, acknowledged);
+        if (tails.isEmpty()) {
+            throw refused(damage);
+        }
+        return openWithout(tails, directory, acknowledged);
     }
 
     private static OldDatabase openWithout(List<TornTail> tails, Path directory, long acknowledged) throws IOException {

@@ -66,7 +66,7 @@ final class OldSnapshots {
                 storage.resolve("snapshots").resolve(group.number() + "-" + shown.replaceAll("[^A-Za-z0-9._-]", "_"));
     }
 
-    /** Copies the newest snapshot. If it is damaged, copies an older one from which the log continues, or throws. */
+    /** Copies the newest undamaged snapshot. Throws if the log does not continue from it. */
     void copyTo(SnapshotStore store) throws IOException {
         IOException damage = null;
         for (Path path : newestFirst()) {
@@ -77,10 +77,10 @@ final class OldSnapshots {
                 damage = damage == null ? e : damage;
                 continue;
             }
+            if (snapshot.stored().meta().index() < group.floor().index()) {
+                break;
+            }
             if (damage != null) {
-                if (snapshot.stored().meta().index() < group.floor().index()) {
-                    break;
-                }
                 LOG.warn(
                         "using the older snapshot {}, because the log continues from it: {}",
                         path,
@@ -95,6 +95,11 @@ final class OldSnapshots {
         }
         if (damage != null) {
             throw damage;
+        }
+        // If the file were put back after the commit, no build could read it.
+        if (group.floor().index() > 0) {
+            throw new IOException("the snapshot of group '" + group.name() + "' with the entries up to "
+                    + group.floor().index() + " is missing in " + directory);
         }
     }
 

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.migration;
 
+import io.consenso.storage.rocksdb.RecordFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,12 +43,11 @@ final class TornTail {
      * @param acknowledged the sequence number up to which no record may be cut off
      */
     static List<TornTail> find(Path log, long acknowledged) throws IOException {
-        String current = Files.readString(log.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
-        if (!current.matches("MANIFEST-[0-9]+\n") || !Files.isRegularFile(log.resolve(current.strip()))) {
+        RecordFile manifest = RecordFile.manifest(log).orElse(null);
+        if (manifest == null) {
             return List.of();
         }
         List<TornTail> tails = new ArrayList<>();
-        RecordFile manifest = RecordFile.read(log.resolve(current.strip()));
         if (!manifest.isWhole()) {
             if (manifest.isFollowed() || !manifest.hasRecords()) {
                 return List.of();
@@ -71,6 +70,16 @@ final class TornTail {
             tails.add(new TornTail(file));
         }
         return tails;
+    }
+
+    /** Returns whether a file in this directory {@link RecordFile#hangsRocksDb}. */
+    static boolean hangsRocksDb(Path log) throws IOException {
+        for (Path path : writeAheadLogs(log)) {
+            if (RecordFile.read(path).hangsRocksDb()) {
+                return true;
+            }
+        }
+        return RecordFile.manifest(log).filter(RecordFile::hangsRocksDb).isPresent();
     }
 
     private static List<Path> writeAheadLogs(Path log) throws IOException {

@@ -1,13 +1,17 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.storage.rocksdb.migration;
+package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,25 +25,44 @@ import java.util.zip.CRC32C;
  * @param isWhole whether only padding follows that record
  * @param lastSequence in a write-ahead log, the last sequence number of the last complete record
  * @param isFollowed whether a record begins at any byte after the unreadable part
+ * @param hangsRocksDb whether the unreadable part has the type of a piece of a recycled file. RocksDB then reads it
+ *     again for ever, so the file must not be passed to RocksDB
  */
-record RecordFile(Path path, long size, long goodEnd, boolean isWhole, OptionalLong lastSequence, boolean isFollowed) {
+public record RecordFile(
+        Path path,
+        long size,
+        long goodEnd,
+        boolean isWhole,
+        OptionalLong lastSequence,
+        boolean isFollowed,
+        boolean hangsRocksDb) {
     private static final int BLOCK = 32 << 10;
     private static final int HEADER = 7;
     private static final int FULL = 1;
     private static final int FIRST = 2;
     private static final int LAST = 4;
+    private static final Set<Integer> RECYCLED = Set.of(5, 6, 7, 8, 11, 131);
 
     /** Sequence number (8) and count (4). */
     private static final int BATCH_HEADER = 12;
 
-    static RecordFile read(Path path) throws IOException {
+    /** Reads the whole file. */
+    public static RecordFile read(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
             return new Reading(path, file).all();
         }
     }
 
+    /** Reads the manifest that the file {@code CURRENT} in this directory names. Returns empty if there is none. */
+    public static Optional<RecordFile> manifest(Path directory) throws IOException {
+        String current = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
+        return current.matches("MANIFEST-[0-9]+\n") && Files.isRegularFile(directory.resolve(current.strip()))
+                ? Optional.of(read(directory.resolve(current.strip())))
+                : Optional.empty();
+    }
+
     /** Returns whether at least one record can be read. */
-    boolean hasRecords() {
+    public boolean hasRecords() {
         return goodEnd > 0;
     }
 
@@ -53,6 +76,7 @@ record RecordFile(Path path, long size, long goodEnd, boolean isWhole, OptionalL
         private long goodEnd;
         private boolean isWhole = true;
         private boolean isInside;
+        private boolean hangsRocksDb;
         private OptionalLong lastSequence = OptionalLong.empty();
 
         Reading(Path path, RandomAccessFile file) {
@@ -70,7 +94,7 @@ record RecordFile(Path path, long size, long goodEnd, boolean isWhole, OptionalL
                 int readable = isWhole ? readInOrder(start) : -1;
                 isFollowed = isFollowed || (!isWhole && beginsAfter(readable));
             }
-            return new RecordFile(path, size, goodEnd, isWhole && !isInside, lastSequence, isFollowed);
+            return new RecordFile(path, size, goodEnd, isWhole && !isInside, lastSequence, isFollowed, hangsRocksDb);
         }
 
         /** Returns how far the block can be read. */
@@ -79,6 +103,7 @@ record RecordFile(Path path, long size, long goodEnd, boolean isWhole, OptionalL
             while (BLOCK - at >= HEADER && at < block.limit()) {
                 if (!isPiece(at)) {
                     isWhole = false;
+                    hangsRocksDb = at + HEADER <= block.limit() && RECYCLED.contains(block.get(at + 6) & 0xFF);
                     return at;
                 }
                 int length = length(at);
