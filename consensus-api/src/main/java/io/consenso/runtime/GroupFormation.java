@@ -134,6 +134,10 @@ final class GroupFormation {
                 .allMatch(peer -> peer.equals(parts.self())
                         || confirmed.contains(peer)
                         || parts.formWithout().contains(peer));
+        // A storage of format 1 has voted in this group, and has kept its promises. The other founders may be gone.
+        if (stored.engine().isPresent() && !confirmedByMembers.isEmpty()) {
+            return true;
+        }
         // If the operator has confirmed the loss, fewer confirmations are sufficient. They must come from members,
         // because a new replica does not have the committed entries.
         return byAll || (parts.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));

@@ -135,7 +135,7 @@ public final class Replica implements AutoCloseable {
         Optional<SnapshotStore.Stored> newest = store.latest();
         Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
         state.requireRestored(ofSnapshot, setup.founders());
-        state.requireFormerVoters(ofSnapshot, setup.founders());
+        state.requireFormerVoters(parts, ofSnapshot, setup.founders());
         if (newest.isPresent()) {
             apply.restoreNow(store, newest.get());
         }
@@ -632,7 +632,7 @@ public final class Replica implements AutoCloseable {
         }
 
         /**
-         * Forms the group without these voters, which must never have been started. They can join later. Set the same
+         * Forms the group without these voters, which must never have been started, or only with storage format 1. They can join later. Set the same
          * on all other members, which must be a majority. It has no effect after the group is formed.
          */
         public Builder formWithout(Collection<PeerId> missing) {

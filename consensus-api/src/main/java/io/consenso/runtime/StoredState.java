@@ -135,21 +135,37 @@ final class StoredState {
      * replica was started with other voters than the storage names. A directory of format 1 is like this until its voters
      * have formed the group again. Other voters could form it without some of the committed entries.
      */
-    void requireFormerVoters(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+    void requireFormerVoters(Replica.Parts parts, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
         if (group.isPresent() || engine.isEmpty()) {
             return;
         }
-        // Without a snapshot, a voter is unknown if it has never been reached.
-        boolean fits = founders.filter(given -> ofSnapshot
-                        .map(given::equals)
-                        .orElseGet(() ->
-                                given.witnesses().isEmpty() && given.voters().containsAll(peers.keySet())))
-                .isPresent();
+        Set<PeerId> known = new TreeSet<>(peers.keySet());
+        known.add(parts.self());
+        boolean fits = ofSnapshot.isPresent()
+                ? founders.equals(ofSnapshot)
+                : founders.filter(given -> fits(given, known, parts.formWithout()))
+                        .isPresent();
         if (!fits) {
-            throw new IllegalArgumentException("this storage has data of a group with the "
-                    + ofSnapshot.map(members -> "voters " + members.voters()).orElse("other voters " + peers.keySet())
-                    + "; start the replica with the same voters as before, and change the members afterwards");
+            throw new IllegalArgumentException("this storage has data of a group with the voters "
+                    + (ofSnapshot.isPresent() ? ofSnapshot.get().voters() : known)
+                    + "; start the replica with the same voters as before, and change the members afterwards"
+                    + (ofSnapshot.isPresent() ? "" : ". If this list is wrong, name the difference in formWithout"));
         }
+    }
+
+    /**
+     * The known peers lack a voter that was never reached, and include any other process that has sent a frame. The
+     * operator must confirm each difference. Without one known peer, old and new majorities still overlap.
+     */
+    private static boolean fits(Membership given, Set<PeerId> known, Set<PeerId> confirmed) {
+        List<PeerId> added =
+                given.voters().stream().filter(peer -> !known.contains(peer)).toList();
+        List<PeerId> dropped =
+                known.stream().filter(peer -> !given.contains(peer)).toList();
+        return given.witnesses().isEmpty()
+                && confirmed.containsAll(added)
+                && confirmed.containsAll(dropped)
+                && dropped.size() <= 1;
     }
 
     boolean isOfWitness() {

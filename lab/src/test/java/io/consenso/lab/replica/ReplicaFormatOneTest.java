@@ -25,6 +25,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
     private static final PeerId N1 = PeerId.of("n1");
     private static final PeerId N2 = PeerId.of("n2");
     private static final PeerId N3 = PeerId.of("n3");
+    private static final PeerId N4 = PeerId.of("n4");
     private static final List<String> COMMITTED = List.of("on all", "without n3");
 
     @Test
@@ -77,11 +78,13 @@ final class ReplicaFormatOneTest extends ReplicaTest {
         for (boolean withSnapshot : new boolean[] {false, true}) {
             stopWithFormatOne(1, withSnapshot);
             assertRefused(List.of(N3));
-            assertRefused(List.of(N2, N3, PeerId.of("n4")));
-            if (withSnapshot) {
-                assertRefused(List.of(N1, N2, N3, PeerId.of("n4")));
-            }
+            assertRefused(List.of(N2, N3));
+            assertRefused(List.of(N2, N3, N4));
+            assertRefused(List.of(N1, N2, N3, N4));
+            cluster.formWithout(N1, N2);
+            assertRefused(List.of(N3));
             cluster.voters(peer -> cluster.peers());
+            cluster.formWithout(N4);
             cluster.peers().forEach(this::reboot);
             assertHasCommitted(N3);
         }
@@ -98,6 +101,51 @@ final class ReplicaFormatOneTest extends ReplicaTest {
         assertRefused(cluster.peers());
     }
 
+    @Test
+    void theOperatorConfirmsAVoterThatWasNeverReached() {
+        prepare(3, 1);
+        cluster.formWithout(N1);
+        others(N1).forEach(peer -> node(peer).start());
+        propose(cluster.awaitLeader(SOON), "acknowledged");
+        stopAllWithFormatOne(List.of());
+        cluster.peers().forEach(this::reboot);
+        cluster.await(ask(N1), SOON);
+        assertThat(texts(N1)).containsExactly("acknowledged");
+    }
+
+    /** Format 1 stores the id of each process that has sent a frame to the group, even if it is no voter. */
+    @Test
+    void theOperatorConfirmsAKnownProcessThatIsNoVoter() {
+        start(3);
+        propose(N1, "acknowledged");
+        stopAllWithFormatOne(List.of(N4));
+        reboot(N1);
+        assertThat(cluster.halted().get(N1)).hasMessageContaining("name the difference in formWithout");
+        cluster.formWithout(N4);
+        cluster.peers().forEach(this::reboot);
+        cluster.await(ask(N1), SOON);
+        assertThat(texts(N1)).containsExactly("acknowledged");
+    }
+
+    @Test
+    void aVoterThatWasDownReturnsAfterAnotherOneWasReplaced() {
+        prepare(4, 1);
+        cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).start();
+        propose(N1, "acknowledged");
+        run(2_000);
+        stopAllWithFormatOne(List.of());
+        cluster.formWithout(N1);
+        List.of(N2, N3, N4).forEach(this::restart);
+        runUntil(() -> cluster.leader().isPresent());
+        cluster.await(cluster.transferLeadership(cluster.leader().orElseThrow(), N3), SOON);
+        run(1_000);
+        cluster.await(cluster.changeMembership(N3, now -> now.without(N2).withVoter(N4, "n4")), SOON);
+        cluster.crash(N2);
+        restart(N1);
+        run(60_000);
+        assertThat(texts(N1)).as(cluster.describe()).containsExactly("acknowledged");
+    }
+
     private void reboot(PeerId peer) {
         node(peer).crash();
         restart(peer);
@@ -110,7 +158,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
         assertThat(cluster.replica(N3)).isEmpty();
         assertThat(cluster.halted().get(N3))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("[n1, n2", "start the replica with the same voters");
+                .hasMessageContainingAll("[n1, n2, n3]", "start the replica with the same voters");
     }
 
     private void assertHasCommitted(PeerId peer) {
@@ -119,7 +167,6 @@ final class ReplicaFormatOneTest extends ReplicaTest {
         assertThat(texts(peer)).isEqualTo(COMMITTED);
     }
 
-    /** Leaves all replicas down. At its next start, each finds a hard state of format 1. */
     private void stopWithFormatOne(long seed, boolean withSnapshots) {
         start(3, seed);
         propose(N1, COMMITTED.get(0));
@@ -129,17 +176,22 @@ final class ReplicaFormatOneTest extends ReplicaTest {
         }
         cluster.crash(N3);
         propose(N1, COMMITTED.get(1));
-        others(N3).forEach(cluster::crash);
+        stopAllWithFormatOne(List.of());
+    }
+
+    /** Leaves all replicas down. At its next start, each finds a hard state of format 1. */
+    private void stopAllWithFormatOne(List<PeerId> alsoKnown) {
+        cluster.peers().forEach(peer -> node(peer).crash());
         Set<PeerId> rewritten = new HashSet<>();
         cluster.storage((node, storage) -> {
             if (rewritten.add(node.peer())) {
-                storage.log(GROUP).hardState().ifPresent(state -> rewrite(storage, state));
+                storage.log(GROUP).hardState().ifPresent(state -> rewrite(storage, state, alsoKnown));
             }
             return storage;
         });
     }
 
-    private static void rewrite(Storage storage, Bytes hardState) {
+    private static void rewrite(Storage storage, Bytes hardState, List<PeerId> alsoKnown) {
         try {
             RuntimeState today = RuntimeState.parseFrom(hardState.toArray());
             RuntimeState.Builder old =
@@ -147,6 +199,8 @@ final class ReplicaFormatOneTest extends ReplicaTest {
             for (PeerStorage peer : today.getPeersList()) {
                 old.addPeersBuilder().setPeer(peer.getPeer()).setStorageId(peer.getStorageId());
             }
+            alsoKnown.forEach(
+                    peer -> old.addPeersBuilder().setPeer(peer.value()).setStorageId(42));
             Optional<Bytes> encoded = Optional.of(Bytes.wrap(old.build().toByteArray()));
             Log.Batch batch = new Log.Batch(encoded, OptionalLong.empty(), List.of(), Optional.empty());
             storage.write(List.of(new Storage.GroupBatch(GROUP, batch)));
