@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.Internal;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ import java.util.zip.CRC32C;
  * @param hangsRocksDb whether the unreadable part has the type of a piece of a recycled file. RocksDB then reads it
  *     again for ever, so the file must not be passed to RocksDB
  */
+@Internal
 public record RecordFile(
         Path path,
         long size,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.migration;
 
+import io.consenso.Internal;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.DurableFiles;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *       continues here.
  * </ol>
  */
+@Internal
 public final class Migration {
     private static final Logger LOG = LoggerFactory.getLogger(Migration.class);
 
