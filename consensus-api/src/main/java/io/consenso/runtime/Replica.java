@@ -632,8 +632,9 @@ public final class Replica implements AutoCloseable {
         }
 
         /**
-         * Forms the group without these voters, which must never have been started, or only with storage format 1. They can join later. Set the same
-         * on all other members, which must be a majority. It has no effect after the group is formed.
+         * Forms the group without these voters, which must never have been started, or only with storage format 1.
+         * They can join later. Set the same on all other members, which must be a majority. It has no effect after the
+         * group is formed.
          */
         public Builder formWithout(Collection<PeerId> missing) {
             formWithout = Set.copyOf(missing);

@@ -132,8 +132,8 @@ final class StoredState {
 
     /**
      * Throws {@link IllegalArgumentException} if this storage has votes but no configuration of the group, and the
-     * replica was started with other voters than the storage names. A directory of format 1 is like this until its voters
-     * have formed the group again. Other voters could form it without some of the committed entries.
+     * replica was started with other voters than the storage names. A directory of format 1 is like this until its
+     * voters have formed the group again. Other voters could form it without some of the committed entries.
      */
     void requireFormerVoters(Replica.Parts parts, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
         if (group.isPresent() || engine.isEmpty()) {

@@ -252,7 +252,7 @@ public final class SimulatedNetwork {
         return link.fault == null ? own : link.fault.apply(own);
     }
 
-    /** Changes the options of one direction until the next call; null ends the change. For faults. */
+    /** Injects a fault: changes the options of one direction until the next call. Null ends the change. */
     public void fault(PeerId from, PeerId to, @Nullable UnaryOperator<LinkOptions> change) {
         link(from, to).fault = change;
     }
