@@ -4,7 +4,6 @@ package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -72,7 +71,7 @@ final class MigrationScenario implements Smoke.Scenario {
             node.start(builds.currentWith());
             if (!node.equals(last)) {
                 String refusal = last.id() + " runs a build of storage format 1";
-                cluster.await("'" + refusal + "' in the log of " + node.id(), () -> hasLogged(node, refusal));
+                cluster.await("'" + refusal + "' in the log of " + node.id(), () -> node.timesLogged(refusal) > 0);
             }
             if (node.equals(cluster.nodes().get(0))) {
                 // The first new node misses these writes.
@@ -81,7 +80,7 @@ final class MigrationScenario implements Smoke.Scenario {
         }
         for (NodeProcess node : cluster.nodes()) {
             cluster.awaitCaughtUp(node);
-            if (hasLogged(node, "dropped an invalid frame")) {
+            if (node.timesLogged("dropped an invalid frame") > 0) {
                 throw new IllegalStateException(node.id() + " has received a frame of the other build");
             }
         }
@@ -90,13 +89,5 @@ final class MigrationScenario implements Smoke.Scenario {
     private static void awaitWrites(SmokeCluster cluster, AtomicLong acknowledged) throws InterruptedException {
         long goal = acknowledged.get() + WRITES_PER_STEP;
         cluster.await(WRITES_PER_STEP + " further writes", () -> acknowledged.get() >= goal);
-    }
-
-    private static boolean hasLogged(NodeProcess node, String text) {
-        try {
-            return node.logLines().stream().anyMatch(line -> line.contains(text));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

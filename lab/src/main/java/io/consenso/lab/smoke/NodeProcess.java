@@ -3,6 +3,8 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.LocalProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +43,15 @@ final class NodeProcess extends LocalProcess {
             return Map.of();
         }
         return fields;
+    }
+
+    /** Returns how many lines of the log contain the text. */
+    long timesLogged(String text) {
+        try {
+            return logLines().stream().filter(line -> line.contains(text)).count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns a numeric field of INFO, or -1 if it is missing. */

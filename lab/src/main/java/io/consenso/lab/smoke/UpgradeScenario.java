@@ -20,6 +20,7 @@ import redis.clients.jedis.Jedis;
 final class UpgradeScenario implements Smoke.Scenario {
     private static final int WRITERS = 4;
     private static final String COMPRESS = "--compress-snapshots";
+    private static final String INSTALLED = "snapshot installed";
 
     /** A value that an uncompressed snapshot contains as it is. */
     private static final String TEXT = "text ".repeat(200);
@@ -113,7 +114,7 @@ final class UpgradeScenario implements Smoke.Scenario {
             a.stop();
             a.start(Builds.RELEASED);
             cluster.await("the end of the old build", () -> !a.isRunning());
-            if (count(a, "the group uses version 1 of the application and version 2 of the library") == 0) {
+            if (a.timesLogged("the group uses version 1 of the application and version 2 of the library") == 0) {
                 throw new IllegalStateException("the log of " + a.id() + " does not say why it did not start");
             }
         }
@@ -135,12 +136,10 @@ final class UpgradeScenario implements Smoke.Scenario {
 
         /** Starts the node when the others have deleted the entries that it needs, so that it fetches a snapshot. */
         private void startFromSnapshot(NodeProcess node, Map<String, String> build) throws Exception {
-            long installed = count(node, "snapshot installed");
+            long installed = node.timesLogged(INSTALLED);
             awaitSnapshotsAfter(cluster.awaitLeader().number("commit_index") + 2 * Builds.TRAILING_ENTRIES);
             start(node, build);
-            if (count(node, "snapshot installed") == installed) {
-                throw new IllegalStateException(node.id() + " has caught up without a snapshot");
-            }
+            cluster.await("a fetched snapshot on " + node.id(), () -> node.timesLogged(INSTALLED) > installed);
         }
 
         private void awaitSnapshotsAfter(long index) throws InterruptedException {
@@ -176,10 +175,6 @@ final class UpgradeScenario implements Smoke.Scenario {
                     throw new IllegalStateException(newest + (isCompressed ? " is not" : " is") + " compressed");
                 }
             }
-        }
-
-        private static long count(NodeProcess node, String text) throws IOException {
-            return node.logLines().stream().filter(line -> line.contains(text)).count();
         }
     }
 }
