@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the same seed gives the same trace, in any JVM and beside other simulations. */
@@ -40,6 +41,7 @@ class SameTraceTest {
         }
     }
 
+    @Tag("long")
     @Test
     void inAnotherJvm() throws IOException, InterruptedException {
         List<String> here =
