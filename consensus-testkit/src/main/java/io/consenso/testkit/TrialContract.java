@@ -105,10 +105,6 @@ public abstract class TrialContract {
     }
 
     private TrialReport run(int threads) {
-        return new Campaign(trial())
-                .seeds(7, 4)
-                .threads(threads)
-                .run()
-                .report();
+        return new Campaign(trial()).seeds(7, 4).threads(threads).run().report();
     }
 }
