@@ -45,8 +45,13 @@ class HandshakeTest {
     void anotherClusterIsRefusedWithOneLineOnEachSide() throws IOException {
         NettyTransport a = cluster.start(
                 A, options -> quick(options).toBuilder().cluster("blue").build());
+        // With short pauses, b would dial too if a is delayed, and each side would log a second line.
         NettyTransport b = cluster.start(
-                B, options -> quick(options).toBuilder().cluster("green").build());
+                B,
+                options -> options.toBuilder()
+                        .reconnect(Duration.ofMinutes(1), Duration.ofMinutes(1))
+                        .cluster("green")
+                        .build());
         awaitRefusals(a, b);
         assertThat(log.warnings("a"))
                 .singleElement()
