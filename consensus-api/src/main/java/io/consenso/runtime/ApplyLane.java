@@ -288,7 +288,7 @@ final class ApplyLane {
                 throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
             }
             applier.restore(header, snapshot.meta().index());
-            SnapshotCodec.readState(header, machine, in);
+            SnapshotCodec.readState(header, machine, in, store, snapshot);
             trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
         }
         members = Optional.of(snapshot.meta().membership());

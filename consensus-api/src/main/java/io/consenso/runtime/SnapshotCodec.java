@@ -4,8 +4,11 @@ package io.consenso.runtime;
 
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,7 +19,8 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * Writes and reads the state that follows the header of a snapshot. The header is never compressed, so that every build
- * can read the version in it and refuse the rest.
+ * can read the version in it and refuse the rest. The length of a compressed state follows it, so that
+ * {@link InputStream#available} is exact in both formats.
  */
 final class SnapshotCodec {
     private static final int BUFFER_BYTES = 8 << 10;
@@ -31,18 +35,35 @@ final class SnapshotCodec {
         }
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
-            DeflaterOutputStream compressing = new DeflaterOutputStream(out, deflater, BUFFER_BYTES);
+            DeflaterOutputStream compressing = new DeflaterOutputStream(out, deflater, BUFFER_BYTES) {
+                @Override
+                public void close() throws IOException {
+                    // A state machine may close its stream, but the length must still follow.
+                    finish();
+                }
+            };
             OutputStream buffered = new BufferedOutputStream(compressing, BUFFER_BYTES);
             state.writeTo(buffered);
             buffered.flush();
             compressing.finish();
+            new DataOutputStream(out).writeLong(deflater.getBytesRead());
         } finally {
             deflater.end();
         }
     }
 
-    /** Restores the state from the format that the header names. Throws if the version in the header lacks it. */
-    static void readState(SnapshotHeader header, ReplicatedState machine, InputStream in) throws IOException {
+    /**
+     * Restores the state from the format that the header names. Throws if the version in the header lacks it.
+     *
+     * @param in the content of the snapshot after the header
+     */
+    static void readState(
+            SnapshotHeader header,
+            ReplicatedState machine,
+            InputStream in,
+            SnapshotStore store,
+            SnapshotStore.Stored snapshot)
+            throws IOException {
         if (!header.getCompressed()) {
             machine.restore(in);
             return;
@@ -50,11 +71,25 @@ final class SnapshotCodec {
         if (!Format.COMPRESSED_SNAPSHOTS.isPartOf(EntryCodec.fromProto(header.getVersion()))) {
             throw new IOException("the snapshot is compressed, but the version of its group does not allow that");
         }
+        long length = stateLength(store, snapshot);
         Inflater inflater = new Inflater();
         try {
-            machine.restore(new BufferedInputStream(new InflaterInputStream(in, inflater, BUFFER_BYTES), BUFFER_BYTES));
+            InputStream state = new InflaterInputStream(in, inflater, BUFFER_BYTES) {
+                @Override
+                public int available() {
+                    return (int) Math.min(length - inflater.getBytesWritten(), Integer.MAX_VALUE);
+                }
+            };
+            machine.restore(new BufferedInputStream(state, BUFFER_BYTES));
         } finally {
             inflater.end();
+        }
+    }
+
+    private static long stateLength(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
+        try (DataInputStream in = new DataInputStream(store.open(snapshot))) {
+            in.skipNBytes(snapshot.length() - Long.BYTES);
+            return in.readLong();
         }
     }
 }
