@@ -41,6 +41,9 @@ final class OfferedByKv {
     private static final List<String> PAGE_ROUTES = List.of("GET /", "GET /nodes", "GET /writes", "POST /action");
     private static final List<String> MONITORING_ROUTES = List.of("GET /metrics", "GET /live", "GET /ready");
 
+    /** Success, the refusal of an empty action, and a node that is not ready. */
+    private static final List<Integer> ANSWERS = List.of(200, 409, 503);
+
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)\\{(.*)} ");
     private static final Pattern TAG = Pattern.compile("(\\w+)=\"");
 
@@ -151,7 +154,7 @@ final class OfferedByKv {
         }
     }
 
-    /** Returns the answered request, or empty if the server or the route does not exist. */
+    /** Returns the answered request, or empty if the server does not exist or has not let it reach the route. */
     private static Optional<HttpURLConnection> request(int port, String route) throws IOException {
         int space = route.indexOf(' ');
         HttpURLConnection http = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + route.substring(space + 1))
@@ -160,7 +163,7 @@ final class OfferedByKv {
         http.setRequestMethod(route.substring(0, space));
         http.setReadTimeout(TIMEOUT_MILLIS);
         try {
-            return http.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND ? Optional.empty() : Optional.of(http);
+            return ANSWERS.contains(http.getResponseCode()) ? Optional.of(http) : Optional.empty();
         } catch (ConnectException e) {
             return Optional.empty();
         }
