@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -22,8 +23,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Lists the scripts in {@code examples} and {@code cli} with their commands, flags and arguments, except hidden ones.
- * The main method prints the list of a released build; run it with the classes of that build and the root of its tree.
+ * Lists the scripts in {@code examples} and {@code cli} with their commands, flags, defaults and arguments, except
+ * hidden ones. The main method prints the list of a released build; run it with the classes of that build and the root
+ * of its tree.
  */
 final class OfferedCommands {
     /** Separates a command from a flag or an argument that it cannot run without. */
@@ -104,6 +106,7 @@ final class OfferedCommands {
             if (!option.hidden()) {
                 String value = option.arity().min() > 0 ? " VALUE" : "";
                 Arrays.stream(option.names()).forEach(name -> lines.add(command + " " + name + value));
+                defaultOf(option).ifPresent(text -> lines.add(command + " " + option.longestName() + " = " + text));
             }
             if (option.required()) {
                 lines.add(command + REQUIRES + option.longestName());
@@ -124,5 +127,10 @@ final class OfferedCommands {
                 add(command + " " + name, line.getCommandSpec());
             }
         });
+    }
+
+    /** Returns the declared value of a flag that is left out. A computed one can depend on the machine. */
+    private static Optional<String> defaultOf(OptionSpec option) {
+        return option.defaultValue() == null ? Optional.empty() : Optional.of(option.defaultValueString());
     }
 }
