@@ -288,7 +288,8 @@ final class ApplyLane {
                 throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
             }
             applier.restore(header, snapshot.meta().index());
-            SnapshotCodec.readState(header, machine, in, store, snapshot);
+            SnapshotCodec.readState(
+                    header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
             trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
         }
         members = Optional.of(snapshot.meta().membership());

@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.proto.SnapshotHeader;
-import io.consenso.spi.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +25,11 @@ final class SnapshotCodec {
     private static final int BUFFER_BYTES = 8 << 10;
 
     private SnapshotCodec() {}
+
+    /** Reads the last bytes of the content of a snapshot. */
+    interface End {
+        Bytes last(int count) throws IOException;
+    }
 
     /** Writes the state in the format that the header names. */
     static void writeState(SnapshotHeader header, ReplicatedState.Snapshot state, OutputStream out) throws IOException {
@@ -57,13 +61,7 @@ final class SnapshotCodec {
      *
      * @param in the content of the snapshot after the header
      */
-    static void readState(
-            SnapshotHeader header,
-            ReplicatedState machine,
-            InputStream in,
-            SnapshotStore store,
-            SnapshotStore.Stored snapshot)
-            throws IOException {
+    static void readState(SnapshotHeader header, ReplicatedState machine, InputStream in, End end) throws IOException {
         if (!header.getCompressed()) {
             machine.restore(in);
             return;
@@ -71,7 +69,7 @@ final class SnapshotCodec {
         if (!Format.COMPRESSED_SNAPSHOTS.isPartOf(EntryCodec.fromProto(header.getVersion()))) {
             throw new IOException("the snapshot is compressed, but the version of its group does not allow that");
         }
-        long length = stateLength(store, snapshot);
+        long length = end.last(Long.BYTES).toLong();
         Inflater inflater = new Inflater();
         try {
             InputStream state = new InflaterInputStream(in, inflater, BUFFER_BYTES) {
@@ -83,13 +81,6 @@ final class SnapshotCodec {
             machine.restore(new BufferedInputStream(state, BUFFER_BYTES));
         } finally {
             inflater.end();
-        }
-    }
-
-    private static long stateLength(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
-        try (DataInputStream in = new DataInputStream(store.open(snapshot))) {
-            in.skipNBytes(snapshot.length() - Long.BYTES);
-            return in.readLong();
         }
     }
 }

@@ -20,12 +20,18 @@ final class CompressedSampleTest {
     private static final String HEADER = "083a04080210014001";
 
     private static final String ZLIB_STREAM = "78012b2e492c4955281e25474380aa210000f9d4e165";
+    private static final String STATE_LENGTH = "0000000000000258";
 
     @Test
     void theSampleIsRestored() throws IOException {
-        InputStream in = new ByteArrayInputStream(HexFormat.of().parseHex(HEADER + ZLIB_STREAM));
+        Bytes content = Bytes.wrap(HexFormat.of().parseHex(HEADER + ZLIB_STREAM + STATE_LENGTH));
+        InputStream in = new ByteArrayInputStream(content.toArray());
         Text machine = new Text();
-        SnapshotCodec.readState(SnapshotHeader.parseDelimitedFrom(in), machine, in);
+        SnapshotCodec.readState(
+                SnapshotHeader.parseDelimitedFrom(in),
+                machine,
+                in,
+                count -> content.slice(content.length() - count, content.length()));
         assertThat(machine.state.toUtf8()).isEqualTo("state ".repeat(100));
     }
 
@@ -49,7 +55,7 @@ final class CompressedSampleTest {
 
         @Override
         public void restore(InputStream in) throws IOException {
-            state = Bytes.readFrom(in);
+            state = Bytes.wrap(in.readNBytes(in.available()));
         }
     }
 }
