@@ -526,7 +526,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Leaves out tests with @Tag("long") and most seeds. Tests that -Dtest names run whole, as in lab/long-check. -->
+      <!-- Leaves out most seeds, and the tags "process" (see .ci/run) and "long". Tests that -Dtest names run whole. -->
       <id>short-tests</id>
       <activation>
         <property>
@@ -534,7 +534,7 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <excludedGroups>long,process</excludedGroups>
         <consenso.seeds.percent>10</consenso.seeds.percent>
       </properties>
     </profile>

@@ -35,6 +35,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class GuideTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
+    @Tag("process")
     void theGuideShowsWhatTheCommandsDo(String name) throws Exception {
         engine = name.equals("raft") ? Raft.engine() : Paxos.engine();
         String guide =

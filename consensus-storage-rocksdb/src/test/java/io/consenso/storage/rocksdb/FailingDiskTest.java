@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * must find everything that was acknowledged, whether the first process was killed, was closed or lost its power. For
  * the seeds, see {@link PowerLossTest}.
  */
+@Tag("process")
 final class FailingDiskTest {
     private static final long FIRST = Long.getLong("consenso.seed", 1);
     private static final int RUNS = Integer.getInteger("consenso.seeds", 1);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A torn write leaves wrong bytes that look like a record of a recycled file. RocksDB reads such a record again for
  * ever, in native code. So another process opens the storage.
  */
+@Tag("process")
 final class GarbledTailTest {
     /** The seventh byte is the type. */
     private static final byte[] TAIL = {1, 2, 3, 4, 5, 0, 5, 9, 9, 9, 9, 9, 9, 9, 9, 9};

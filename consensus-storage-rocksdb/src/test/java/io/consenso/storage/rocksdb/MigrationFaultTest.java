@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power or the disk fails during the migration of format 1. Afterwards either all old files are unchanged, or the
  * directory has the new format. In both cases the next opening finds all data.
  */
+@Tag("process")
 final class MigrationFaultTest {
     private static FaultyDisk disk;
 

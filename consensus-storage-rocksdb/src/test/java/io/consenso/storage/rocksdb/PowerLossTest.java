@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dconsenso.seeds=N} runs more seeds, and {@code -Dconsenso.seed=S} runs one seed. A seed determines the
  * steps and the file call at which the power fails. The progress of RocksDB's background threads may still differ.
  */
+@Tag("process")
 final class PowerLossTest {
     private static final long FIRST = Long.getLong("consenso.seed", 1);
     private static final int RUNS =

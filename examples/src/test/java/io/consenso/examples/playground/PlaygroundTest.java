@@ -96,6 +96,7 @@ class PlaygroundTest {
     }
 
     @TestFactory
+    @Tag("process")
     Stream<DynamicTest> everyAlgorithmRunsOnSockets() {
         return OUTCOMES.keySet().stream()
                 .sorted()
@@ -199,6 +200,7 @@ class PlaygroundTest {
     }
 
     @Test
+    @Tag("process")
     void aFallenLeaderIsReplacedOnSocketsToo() {
         Said said = say("bully", "--crash", "3", "--processes", "3", "--net");
         assertThat(said.exitCode()).as("%s", said).isZero();

@@ -11,10 +11,12 @@ import io.consenso.examples.lock.LockService;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of {@code examples/lock-service} starts with the flags and the directory of each released build. */
+@Tag("process")
 class LockExampleTest {
     private static final String PROMISE =
             "Promise 2: what a released build has stored opens, whole, in every later build";
