@@ -33,11 +33,12 @@
     <module>bom</module>
     <module>consensus-api</module>
     <module>consensus-testkit</module>
+    <!-- These are built two at a time. The slowest come first, so that none is left to run alone. -->
     <module>consensus-storage-rocksdb</module>
-    <module>consensus-raft</module>
-    <module>consensus-paxos</module>
-    <module>consensus-transport-netty</module>
     <module>consensus-coordination</module>
+    <module>consensus-paxos</module>
+    <module>consensus-raft</module>
+    <module>consensus-transport-netty</module>
     <module>consensus-micrometer</module>
     <module>cli</module>
     <module>examples</module>

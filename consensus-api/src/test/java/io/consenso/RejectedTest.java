@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.ConsensusException.Rejected;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RejectedTest {
@@ -14,6 +15,7 @@ class RejectedTest {
     private static final int CALLS = 200_000;
 
     @Test
+    @Tag("process")
     void messageOfAJvmExceptionDoesNotDependOnCompilation() {
         Set<String> texts = new HashSet<>();
         for (int call = 0; call < CALLS; call++) {

@@ -26,10 +26,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** State machines with one fault each, and the cases of the contract that must find it. */
+@Tag("process")
 class StateMachineContractTest {
     private static final String INSTANCES = "theSameCommandsGiveTheSameRepliesInAnyInstance";
     private static final String PROCESSES = "theSameCommandsGiveTheSameRepliesInAnyProcess";

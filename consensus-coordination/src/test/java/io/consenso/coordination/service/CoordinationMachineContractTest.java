@@ -10,7 +10,9 @@ import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.coordination.service.proto.QueueQuery;
 import io.consenso.testkit.StateMachineContract;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("process")
 class CoordinationMachineContractTest extends StateMachineContract {
     @Override
     protected StateMachine stateMachine() {

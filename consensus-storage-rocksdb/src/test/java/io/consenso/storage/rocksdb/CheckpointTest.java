@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
+import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +20,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a journal whose files are used again, so that entries move to RocksDB. */
@@ -38,7 +41,7 @@ final class CheckpointTest {
      * simplest model of it, also after it was opened again.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seeds")
     void keepsWhatIsNeeded(long seed) throws IOException {
         Random random = new Random(seed);
         StoredModel model = StoredModel.EMPTY;
@@ -121,6 +124,10 @@ final class CheckpointTest {
             assertThat(log.journal().at(11)).isNull();
             assertThat(log.lastIndexToInspect()).isEqualTo(11);
         }
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.share(6));
     }
 
     /** Each start repeats a record. Its copies get to all places of the files. */

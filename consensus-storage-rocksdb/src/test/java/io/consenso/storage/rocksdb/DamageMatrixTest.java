@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * damaged part. It must never return data that was not written. The test compares the outcomes with the table in
  * docs/internals/damage-matrix.md.
  */
+@Tag("process")
 final class DamageMatrixTest {
     private static final PeerId SELF = PeerId.of("a");
     private static final Path DOCUMENT = Path.of("../docs/internals/damage-matrix.md");

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,6 +174,7 @@ final class DamageTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("process")
     void noDamageOfTheJournalLosesAnAcknowledgedEntry(JournalDamage damage) throws IOException {
         CrashImage image;
         Path source = root.resolve("source");

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -97,6 +98,7 @@ final class OpeningTest {
 
     /** When a process closes any descriptor of a file, the kernel releases its POSIX locks on the file. */
     @Test
+    @Tag("process")
     void refusesASecondOpenInAnotherProcessAfterThisOneHasReadAllFiles() throws Exception {
         try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
             CrashImage.take(directory, root.resolve("backup"));
@@ -107,6 +109,7 @@ final class OpeningTest {
     }
 
     @Test
+    @Tag("process")
     void refusesASecondOpenInAnotherProcessAfterTheLockFileWasDeleted() throws Exception {
         try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
             Files.delete(directory.resolve("LOCK"));

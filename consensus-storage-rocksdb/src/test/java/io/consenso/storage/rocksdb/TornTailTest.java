@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -206,6 +207,7 @@ final class TornTailTest {
      * manifest, which is complete before it is used.
      */
     @Test
+    @Tag("long")
     void cannotOccurInAManifest() throws IOException {
         Path directory = root.resolve("manifests");
         Map<Path, String> seen = new HashMap<>();

@@ -51,6 +51,7 @@ class SameTraceTest {
     }
 
     @Test
+    @Tag("long")
     void besidesOtherSimulations() {
         List<CompletableFuture<Long>> atOnce = LongStream.of(SEEDS)
                 .mapToObj(seed -> CompletableFuture.supplyAsync(() -> hash(seed)))

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("process")
     void anExpiredCertificateIsRefusedAndDoesNotStopTheOthers() throws Exception {
 
         Instant end = Instant.now().plusSeconds(6);

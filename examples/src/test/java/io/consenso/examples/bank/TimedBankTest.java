@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.trial.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimedBankTest {
@@ -19,6 +20,7 @@ class TimedBankTest {
     }
 
     @Test
+    @Tag("long")
     void repliesMayDependOnTheTimeOfTheCommand() {
         Trial.of(Raft.engine(), TimedBank::new).workload(BankTest::request).run(10);
     }

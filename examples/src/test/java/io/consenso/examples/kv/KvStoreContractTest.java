@@ -7,7 +7,9 @@ import io.consenso.StateMachine;
 import io.consenso.examples.kv.KvCommand.Op;
 import io.consenso.testkit.StateMachineContract;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("process")
 class KvStoreContractTest extends StateMachineContract {
     @Override
     protected StateMachine stateMachine() {

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class RocksTrialTest {
     private int opened;
 
     @Test
+    @Tag("process")
     void survivesEveryFaultOfProcessesAndNetwork() {
         TrialReport report = Trial.of(Raft.engine(), RegisterMachine::new)
                 .workload(Workload.registers(6))

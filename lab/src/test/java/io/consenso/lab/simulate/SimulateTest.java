@@ -30,6 +30,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("long")
     void bothEnginesRunUnderTheSameSeeds() {
         List<String> lines = run(0, "--engine=both", "--seed=8", "--seeds=2", "--faulty-seconds=5", "--threads=1");
         assertThat(lines)
