@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * Starts and stops the processes of a group on this machine.
@@ -15,27 +17,44 @@ import java.util.List;
  * @param <P> the class of the processes
  */
 public final class LocalCluster<P extends LocalProcess> implements AutoCloseable {
+    /** The range lies below the ports that Linux gives to connections and to servers without a port. */
+    private static final int PORT_MIN = 20_000;
+
+    private static final int PORTS = 12_000;
+
+    /** Starts at a random place, so that processes that run side by side rarely try the same ports. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
+
     private final List<P> processes;
 
     public LocalCluster(List<P> processes) {
         this.processes = List.copyOf(processes);
     }
 
-    /** Returns different ports of the loopback interface that are free now. */
+    /**
+     * Returns different ports of the loopback interface that are free now. The system does not give them to another
+     * socket before the caller binds them, and later calls return other ones.
+     */
     public static List<Integer> freePorts(int count) {
-        List<ServerSocket> open = new ArrayList<>();
-        try {
-            // They stay open until the last one is found: the system could return a closed one again.
-            for (int i = 0; i < count; i++) {
-                open.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Integer> ports = open.stream().map(ServerSocket::getLocalPort).toList();
-            for (ServerSocket socket : open) {
-                socket.close();
-            }
-            return ports;
+        List<Integer> ports = IntStream.generate(() -> PORT_MIN + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS))
+                .limit(PORTS)
+                .filter(LocalCluster::isFree)
+                .limit(count)
+                .boxed()
+                .toList();
+        if (ports.size() < count) {
+            throw new UncheckedIOException(new IOException(
+                    "fewer than " + count + " ports are free from " + PORT_MIN + " to " + (PORT_MIN + PORTS - 1)));
+        }
+        return ports;
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return probe.isBound();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return false;
         }
     }
 

@@ -5,11 +5,10 @@ package io.consenso.lab.compatibility;
 import static io.consenso.lab.compatibility.ReleasedApiTest.PROMISE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.examples.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,19 +82,12 @@ class ReleasedProgramsTest {
     }
 
     /** Replaces the fixed ports of the README by free ones, and fills the gap that Getting started leaves. */
-    private static String completed(String block) throws IOException {
-        try (ServerSocket a = freePort();
-                ServerSocket b = freePort();
-                ServerSocket c = freePort()) {
-            return block.replace(", 7001)", ", " + a.getLocalPort() + ")")
-                    .replace(", 7002)", ", " + b.getLocalPort() + ")")
-                    .replace(", 7003)", ", " + c.getLocalPort() + ")")
-                    .replace("peers = ...;", "peers = PEERS;");
-        }
-    }
-
-    private static ServerSocket freePort() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    private static String completed(String block) {
+        List<Integer> ports = LocalCluster.freePorts(3);
+        return block.replace(", 7001)", ", " + ports.get(0) + ")")
+                .replace(", 7002)", ", " + ports.get(1) + ")")
+                .replace(", 7003)", ", " + ports.get(2) + ")")
+                .replace("peers = ...;", "peers = PEERS;");
     }
 
     private void compile(List<String> sources) {
