@@ -629,7 +629,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds Javadoc and the bills of materials to the phase package, which .ci/run checks. Later phases sign and publish. -->
+      <!-- Adds Javadoc and the bills of materials to the phase package, which lab/long-check runs. Later phases sign and publish. -->
       <id>release</id>
       <build>
         <plugins>

@@ -14,6 +14,11 @@
   <name>Consenso :: API</name>
   <description>The replicated-state-machine core: application API, adapter and engine seams, runtime</description>
 
+  <properties>
+    <!-- No other module is built at the same time. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** State machines with one fault each, and the cases of the contract that must find it. */
-@Tag("process")
+@Tag("long")
 class StateMachineContractTest {
     private static final String INSTANCES = "theSameCommandsGiveTheSameRepliesInAnyInstance";
     private static final String PROCESSES = "theSameCommandsGiveTheSameRepliesInAnyProcess";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * damaged part. It must never return data that was not written. The test compares the outcomes with the table in
  * docs/internals/damage-matrix.md.
  */
-@Tag("process")
+@Tag("long")
 final class DamageMatrixTest {
     private static final PeerId SELF = PeerId.of("a");
     private static final Path DOCUMENT = Path.of("../docs/internals/damage-matrix.md");

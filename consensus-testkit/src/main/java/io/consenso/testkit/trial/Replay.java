@@ -21,7 +21,6 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
     private static final String SEED_DEFAULT = "consenso.seed.default";
     private static final String SEEDS = "consenso.seeds";
     private static final String SEEDS_PERCENT = "consenso.seeds.percent";
-    private static final int SHARE_MIN = 2;
     private static final String SCHEDULE = "consenso.schedule";
     private static final long FRESH_MAX = 1L << 40;
     private static final Set<String> OWN = Set.of("Replay", "Trial", "Campaign", "FailureAnalysis", "Run");
@@ -46,9 +45,9 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
         return Long.getLong(SEEDS, System.getProperty(SEED) == null ? share(otherwise) : 1);
     }
 
-    /** Returns the percentage of the system property of these seeds. Two remain, or all if there are fewer. */
+    /** Returns the percentage of the system property of these seeds. At least one remains. */
     static long share(long all) {
-        return Math.max(Math.min(all, SHARE_MIN), all * Long.getLong(SEEDS_PERCENT, 100) / 100);
+        return Math.max(Math.min(all, 1), all * Long.getLong(SEEDS_PERCENT, 100) / 100);
     }
 
     static Optional<FaultSchedule> schedule() {

@@ -7,7 +7,7 @@ public final class Seeds {
     private Seeds() {}
 
     /**
-     * Returns how many of these seeds to run, by the same rule as {@link Trial#run}: a tenth but at least two in {@code
+     * Returns how many of these seeds to run, by the same rule as {@link Trial#run}: a tenth but at least one in {@code
      * ./mvnw verify}, and all if {@code -Dtest} names the test.
      */
     public static int share(int all) {

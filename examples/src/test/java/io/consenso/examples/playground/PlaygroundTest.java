@@ -96,7 +96,7 @@ class PlaygroundTest {
     }
 
     @TestFactory
-    @Tag("process")
+    @Tag("long")
     Stream<DynamicTest> everyAlgorithmRunsOnSockets() {
         return OUTCOMES.keySet().stream()
                 .sorted()

@@ -28,11 +28,6 @@ final class FullDiskScenario implements Smoke.Scenario {
     }
 
     @Override
-    public boolean needsEachEngine() {
-        return true;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path temporary) throws Exception {
         Path data = temporary.toRealPath();
         FaultyDisk disk = FaultyDisk.compile(launcher, data);

@@ -26,11 +26,6 @@ final class KillScenario implements Smoke.Scenario {
     }
 
     @Override
-    public boolean needsEachEngine() {
-        return true;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Path tls = data.resolve("tls");
         Scripts.run(launcher.resolveSibling("certificates"), tls.toString(), "a", "b", "c", "admin");

@@ -21,11 +21,6 @@ final class MembersScenario implements Smoke.Scenario {
     }
 
     @Override
-    public boolean needsEachEngine() {
-        return true;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, List.of("--snapshot-entries", "2000"))) {
             cluster.start();

@@ -29,6 +29,11 @@ final class MigrationScenario implements Smoke.Scenario {
     }
 
     @Override
+    public boolean isLong() {
+        return !isAtOnce;
+    }
+
+    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Builds builds = Builds.of("fce074c0", launcher);
         try (SmokeCluster cluster = builds.cluster(protocol, data)) {

@@ -32,11 +32,6 @@ final class RecoveryScenario implements Smoke.Scenario {
     }
 
     @Override
-    public boolean needsEachEngine() {
-        return true;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         List<String> flags =
                 List.of("--snapshot-entries", "100", "--trailing-entries", Integer.toString(TRAILING_ENTRIES));

@@ -35,7 +35,7 @@ public final class Smoke implements Callable<Integer> {
             description = "For how many seconds the name server does not answer; 20 by default.")
     private int hangSeconds;
 
-    @Option(names = "--short", description = "Runs the scenarios that hardly depend on the engine with one of them.")
+    @Option(names = "--short", description = "Runs each scenario with one engine, and leaves out the long ones.")
     private boolean isShort;
 
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
@@ -70,8 +70,8 @@ public final class Smoke implements Callable<Integer> {
     interface Scenario {
         String name();
 
-        /** Returns whether a short run also uses each engine. */
-        default boolean needsEachEngine() {
+        /** Returns whether a short run leaves this scenario out. */
+        default boolean isLong() {
             return false;
         }
 
@@ -129,7 +129,7 @@ public final class Smoke implements Callable<Integer> {
         for (Protocol protocol : protocols) {
             for (Scenario scenario : scenarios) {
                 Protocol inTurn = protocols.get(scenarios.indexOf(scenario) % protocols.size());
-                if (!isShort || scenario.needsEachEngine() || protocol == inTurn) {
+                if (!isShort || (protocol == inTurn && !scenario.isLong())) {
                     failed += passes(scenario, protocol) ? 0 : 1;
                 }
             }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles and runs all Java code of the README and the guides of fce074c0. The files in {@code blocks} are that code,
  * unchanged. The Java files are frames around it: a line {@code // block NAME} stands for a block.
  */
+@Tag("process")
 class ReleasedProgramsTest {
     private static final Path PROGRAMS = Path.of("src/test/resources/released/fce074c0/programs");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
