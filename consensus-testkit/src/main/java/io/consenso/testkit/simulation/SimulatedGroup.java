@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
  * @param <T> the process, as its callers see it
  */
 public sealed class SimulatedGroup<T> permits SimulatedCluster {
+    static final String DEFAULT_NAME = "default";
+
     private final Simulation simulation;
+    private final String name;
     private final List<PeerId> peers;
     private final Map<PeerId, Running<T>> running = new LinkedHashMap<>();
 
@@ -33,7 +36,13 @@ public sealed class SimulatedGroup<T> permits SimulatedCluster {
 
     /** Creates a group of nodes with this prefix and a number from 1 on as names. */
     SimulatedGroup(Simulation simulation, String prefix, int size) {
+        this(simulation, DEFAULT_NAME, prefix, size);
+    }
+
+    /** Creates a group with this name. Groups with the same prefix share their nodes. */
+    SimulatedGroup(Simulation simulation, String name, String prefix, int size) {
         this.simulation = simulation;
+        this.name = name;
         this.peers = IntStream.rangeClosed(1, size)
                 .mapToObj(number -> PeerId.of(prefix + number))
                 .toList();
@@ -53,7 +62,7 @@ public sealed class SimulatedGroup<T> permits SimulatedCluster {
 
     /** Sets what the member does at each start from now on. An empty result means that it refused to start. */
     final void program(PeerId peer, Function<SimulatedNode, Optional<T>> program) {
-        node(peer).program(node -> {
+        node(peer).program(name, node -> {
             int incarnation = node.incarnations();
             program.apply(node).ifPresent(process -> running.put(peer, new Running<>(incarnation, process)));
         });
@@ -69,6 +78,11 @@ public sealed class SimulatedGroup<T> permits SimulatedCluster {
     /** Returns the simulation that the members run in. */
     public final Simulation simulation() {
         return simulation;
+    }
+
+    /** Returns the name of the group in the storage and the transport of its nodes. */
+    public final String name() {
+        return name;
     }
 
     /** Returns the members in the order of their names. */

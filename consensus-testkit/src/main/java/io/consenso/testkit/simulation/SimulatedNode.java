@@ -3,12 +3,15 @@
 package io.consenso.testkit.simulation;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.Node;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +38,11 @@ public final class SimulatedNode {
     private final Map<Work, Long> workTimes = new EnumMap<>(Work.class);
     private final Map<Work, Long> worked = new EnumMap<>(Work.class);
     private final List<Working> inProgress = new ArrayList<>(0);
-    private Consumer<SimulatedNode> program = node -> {};
+
+    /** What each process runs at its start, for each group. */
+    private final Map<String, Consumer<SimulatedNode>> programs = new LinkedHashMap<>();
+
+    private @Nullable Node runtime;
     private Death death = Death.KILLED;
 
     private record Working(Work what, long startedAt, Suspension suspension) {}
@@ -92,7 +99,25 @@ public final class SimulatedNode {
 
     /** Sets what each process runs at its start. */
     public void program(Consumer<SimulatedNode> main) {
-        program = main;
+        program(SimulatedGroup.DEFAULT_NAME, main);
+    }
+
+    /** Sets what each process runs for this group. The programs of several groups run like separate threads. */
+    void program(String group, Consumer<SimulatedNode> main) {
+        programs.put(group, main);
+    }
+
+    /** Starts the {@link Node} of a process. */
+    interface RuntimeStart {
+        Node start() throws IOException;
+    }
+
+    /** Returns the {@link Node} that all groups of the running process share. The first caller starts it. */
+    Node runtime(RuntimeStart first) throws IOException {
+        if (runtime == null) {
+            runtime = first.start();
+        }
+        return runtime;
     }
 
     /**
@@ -184,8 +209,7 @@ public final class SimulatedNode {
     /** Runs the program in the running process. Only the first process of a node needs this. */
     public void start() {
         // A program that is set after this call is for the next start.
-        Consumer<SimulatedNode> main = program;
-        simulation.schedule(process(), simulation.now(), () -> main.accept(this));
+        programs.values().forEach(main -> simulation.schedule(process(), simulation.now(), () -> main.accept(this)));
     }
 
     /** Pauses the process, but not its clocks and writes in progress. Delayed tasks then run together. */
@@ -301,6 +325,7 @@ public final class SimulatedNode {
     void powerOn() {
         incarnations++;
         pausedUntil = 0;
+        runtime = null;
         simulation.trace().event(simulation.now(), name(), "start", "", incarnations);
         process = new SimulatedProcess(simulation, this, incarnations);
     }
