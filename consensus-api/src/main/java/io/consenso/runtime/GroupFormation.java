@@ -85,7 +85,7 @@ final class GroupFormation {
     private boolean isLossLogged;
     private long retryAtNanos;
     private long retryDelayNanos;
-    private boolean isComplete;
+    private volatile boolean isComplete;
 
     /** The index of committed members that do not contain this replica, according to a peer. */
     private volatile long removedAt;
@@ -203,6 +203,17 @@ final class GroupFormation {
     /** Stops asking for the storage id. */
     void withdraw(Set<PeerId> peers) {
         invited.keySet().removeAll(peers);
+    }
+
+    /** Returns whether the reply of a peer may be missing. Any thread. */
+    boolean awaitsReplies() {
+        return !isComplete;
+    }
+
+    /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
+    void onConnect(PeerId peer) {
+        introducedTo.remove(peer);
+        sendHelloOnce(peer);
     }
 
     private void introduceAgain() {
@@ -336,7 +347,9 @@ final class GroupFormation {
         boolean isKnown = stored.storageOf(from).isPresent();
         if (!isKnown && isMember()) {
             // The peer may lead the group although this replica has missed the entry that added it.
-            isComplete &= !unlisted.add(from);
+            if (unlisted.add(from)) {
+                isComplete = false;
+            }
             sendHelloOnce(from);
         }
         long storageId = envelope.storageId();

@@ -103,6 +103,12 @@ public interface Transport extends Closeable {
         void onFrame(PeerId from, Bytes frame);
 
         /**
+         * Called when a new connection to the peer carries frames. Without this call, a replica repeats a lost
+         * introduction only after up to 8 seconds.
+         */
+        default void onConnect(PeerId peer) {}
+
+        /**
          * Called when the connection to the peer has ended, because the peer has closed it or was silent for too long.
          * This suggests that its process has ended. Without this call, an idle group notices the failure of its leader
          * only at the next request.

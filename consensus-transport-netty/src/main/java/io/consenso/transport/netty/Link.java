@@ -71,6 +71,7 @@ final class Link {
             stale.close();
             receivers.disconnected(peer, this::reaches);
         }
+        receivers.connected(peer, this::reaches);
         return true;
     }
 

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Transport.Receiver;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The receivers of the frames, by group. Thread-safe. */
@@ -53,10 +54,18 @@ final class Receivers {
         return true;
     }
 
+    void connected(PeerId peer, Predicate<String> groups) {
+        tell(groups, receiver -> receiver.onConnect(peer));
+    }
+
     void disconnected(PeerId peer, Predicate<String> groups) {
+        tell(groups, receiver -> receiver.onDisconnect(peer));
+    }
+
+    private void tell(Predicate<String> groups, Consumer<Receiver> event) {
         byGroup.forEach((group, subscription) -> {
             if (!isClosed && groups.test(group)) {
-                guard(group, () -> subscription.receiver.onDisconnect(peer));
+                guard(group, () -> event.accept(subscription.receiver));
             }
         });
     }

@@ -77,8 +77,10 @@ class ReconnectTest {
         assertThat(cluster.get(other).isConnected(restarted)).isFalse();
         assertThat(ofTheClosed.disconnects).isEmpty();
 
+        recorder.connects.clear();
         cluster.start(restarted, ReconnectTest::quick);
         cluster.awaitConnected();
+        Await.sure("onConnect", () -> recorder.connects.contains(restarted));
         assertThat(log.infos(other.value()))
                 .extracting(line -> line.replaceAll(" at .*| to [ab]\\b(?! was)|, will retry.*", ""))
                 .containsSubsequence(

@@ -8,14 +8,20 @@ import io.consenso.spi.Transport.Receiver;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records the frames and disconnects that it receives. */
+/** Records the frames, connects and disconnects that it receives. */
 final class Recorder implements Receiver {
     final List<Bytes> frames = new CopyOnWriteArrayList<>();
+    final List<PeerId> connects = new CopyOnWriteArrayList<>();
     final List<PeerId> disconnects = new CopyOnWriteArrayList<>();
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         frames.add(frame);
+    }
+
+    @Override
+    public void onConnect(PeerId peer) {
+        connects.add(peer);
     }
 
     @Override
