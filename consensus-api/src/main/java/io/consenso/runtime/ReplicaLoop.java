@@ -259,6 +259,15 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
     }
 
+    /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
+    @Override
+    public void onConnect(PeerId peer) {
+        if (!stopped && formation.awaitsReplies()) {
+            inbox.add(() -> formation.onConnect(peer));
+            wakeApart();
+        }
+    }
+
     /** Leaves the work to another thread, because the transport reports to all groups before it continues. */
     @Override
     public void onDisconnect(PeerId peer) {
