@@ -74,8 +74,9 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     private Set<MemberSetup.Kind> knownSetups = Set.of(MemberSetup.Kind.AGREED);
     private Consumer<PeerId> diskReplaced = peer -> {};
 
-    private SimulatedCluster(Simulation simulation, EngineFactory<?> engine, int size, Function<PeerId, S> newMachine) {
-        super(simulation, "n", size);
+    private SimulatedCluster(
+            Simulation simulation, String name, EngineFactory<?> engine, int size, Function<PeerId, S> newMachine) {
+        super(simulation, name, "n", size);
         this.engines = peer -> engine;
         this.newMachine = newMachine;
         this.voters = peer -> peers();
@@ -91,7 +92,16 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     /** As {@link #of}, but the function makes the state machine of each member. */
     public static <S extends ReplicatedState> SimulatedCluster<S> ofEach(
             Simulation simulation, EngineFactory<?> engine, int size, Function<PeerId, S> machines) {
-        return new SimulatedCluster<>(simulation, engine, size, machines);
+        return new SimulatedCluster<>(simulation, DEFAULT_NAME, engine, size, machines);
+    }
+
+    /**
+     * Creates a further group on the same nodes. Its replicas share the transport, the storage and the host of this
+     * group, and start with it. Call this before the start.
+     */
+    public <T extends ReplicatedState> SimulatedCluster<T> furtherGroup(
+            String name, EngineFactory<?> engine, Function<PeerId, T> machines) {
+        return new SimulatedCluster<>(simulation(), name, engine, peers().size(), machines);
     }
 
     /** Sets the options of replicas that start from now on. */
@@ -387,11 +397,11 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         boolean hasOtherSettings = isMisconfigured(node, MemberSetup.Kind.OTHER_SETTINGS);
         Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
         boolean joins = joining.contains(node.peer());
-        Replica.Builder builder = Node.start(
+        Replica.Builder builder = node.runtime(() -> Node.start(
                         transports.apply(node, node.transport()),
                         self -> storages.apply(node, node.storage()),
-                        hosts.apply(node, node.host()))
-                .replica("default")
+                        hosts.apply(node, node.host())))
+                .replica(name())
                 .voters(founders)
                 .formWithout(formWithout.stream()
                         .filter(peer -> !peer.equals(node.peer()))
@@ -417,7 +427,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     /** The storage records the voters and the settings once it belongs to a group. */
     private boolean isMisconfigured(SimulatedNode node, MemberSetup.Kind kind) {
-        return setup(node.peer()).kind() == kind && node.disk().lastIndex() > 0;
+        return setup(node.peer()).kind() == kind && node.disk().log(name()).lastIndex() > 0;
     }
 
     /** Returns a wrong set of voters: the replica alone, one too few, or one that does not exist. */
