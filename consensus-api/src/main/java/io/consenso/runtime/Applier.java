@@ -11,6 +11,7 @@ import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,6 +45,9 @@ final class Applier {
     private long changedAt;
 
     private boolean hasRejected;
+
+    /** What the proposals of this replica learn from the last entry, in order. */
+    private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
 
     /**
      * @param wake called when the loop lane has something to send
@@ -84,7 +88,7 @@ final class Applier {
         sessions.restore(header);
     }
 
-    /** Applies a COMMANDS entry. Entries must be applied in order. */
+    /** Applies a COMMANDS entry. Entries must be applied in order. Call {@link #answer} after each one. */
     void apply(Entry entry) throws MalformedFrameException {
         EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
         if (batch.style() != replication.style()) {
@@ -110,6 +114,13 @@ final class Applier {
             } else {
                 ordinal = applyBlock(entry.index(), ordinal, timeMillis, batch.seed(), block);
             }
+        }
+    }
+
+    /** Completes the proposals of this replica that the last entry contained. */
+    void answer() {
+        for (Runnable next = answers.poll(); next != null; next = answers.poll()) {
+            next.run();
         }
     }
 
@@ -186,14 +197,18 @@ final class Applier {
         boolean isGap = Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1;
         remote.applied(index, block, session, replies, isGap);
         if (mine) {
-            proposals.answer(firstAnswered, replies);
-
+            long first = firstAnswered;
+            answers.add(() -> proposals.answer(first, replies));
             if (isGap) {
-                proposals.missing(block.attempt());
-                wake.run();
+                answers.add(() -> askAgain(block));
             }
         }
         return ordinal;
+    }
+
+    private void askAgain(CommandBlock block) {
+        proposals.missing(block.attempt());
+        wake.run();
     }
 
     /**
@@ -234,8 +249,7 @@ final class Applier {
         if (sessions.use(block.session()).isEmpty()) {
             noteExpired(block);
         } else if (block.session() == own.id()) {
-            proposals.missing(block.attempt());
-            wake.run();
+            askAgain(block);
         } else {
             remote.end(block.session());
         }

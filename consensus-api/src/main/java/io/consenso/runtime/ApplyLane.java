@@ -377,18 +377,24 @@ final class ApplyLane {
             throw new InvariantViolation(
                     "entry " + entry.index() + " cannot be applied after entry " + applied.index());
         }
+        LogPosition position = new LogPosition(entry.index(), entry.epoch());
         if (entry.kind() == Entry.Kind.OMITTED) {
             applier.skip(entry);
         }
         if (entry.kind() == Entry.Kind.COMMANDS) {
             long start = host.nanoTime();
-            requests.batch(() -> applier.apply(entry));
+            requests.batch(() -> {
+                applier.apply(entry);
+                // Before the replies, because their callbacks may read the status.
+                applied = position;
+                applier.answer();
+            });
             latency.recordNanos(host.nanoTime() - start);
         }
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
             members = Optional.of(MembershipCodec.after(members(), entry.payload()));
         }
-        applied = new LogPosition(entry.index(), entry.epoch());
+        applied = position;
         trigger.applied(entry.index(), entry.size());
     }
 

@@ -31,6 +31,20 @@ class ReplicaReadTest extends ReplicaTest {
     private int answered;
 
     @Test
+    void theAppliedIndexIncludesACommandWhenItsFutureCompletes() {
+        PeerId leader = start(3);
+        for (PeerId peer : cluster.peers()) {
+            long inCallback = cluster.await(
+                    cluster.call(
+                            peer,
+                            replica -> replica.propose(Bytes.ofUtf8("own"))
+                                    .thenApply(reply -> replica.status().appliedIndex())),
+                    SOON);
+            assertThat(inCallback).isEqualTo(log(leader).lastIndex());
+        }
+    }
+
+    @Test
     void everyReplicaSeesAWriteThatWasAcknowledgedElsewhereJustBefore() {
         for (long seed = 1; seed <= Seeds.share(5); seed++) {
             start(3, seed);
