@@ -122,6 +122,7 @@ final class MembershipRequests {
                 request.isInvited = true;
                 invite(request, progress);
             }
+            inviteAgainIfForgotten(request, progress);
             if (!request.isBegun
                     && request.refusal.isEmpty()
                     && awaited(request).isEmpty()) {
@@ -155,6 +156,15 @@ final class MembershipRequests {
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
             request.refusal = Optional.of("an address is invalid: " + e.getMessage());
+        }
+    }
+
+    /** Asks new members again whose connection has ended after their answer. They may now run another build. */
+    private void inviteAgainIfForgotten(Request request, Progress progress) {
+        if (!request.isSubmitted && request.refusal.isEmpty()) {
+            versions.silent(added(request, progress)).stream()
+                    .filter(peer -> stored.storageOf(peer).isPresent())
+                    .forEach(formation::invite);
         }
     }
 

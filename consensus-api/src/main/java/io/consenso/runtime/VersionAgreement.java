@@ -147,7 +147,9 @@ final class VersionAgreement {
         Version needed = group.union(proposed);
         for (PeerId peer : added) {
             Version version = supported.get(peer);
-            if (version != null && !version.includes(needed)) {
+            if (version == null) {
+                return Optional.of("the version of " + peer + " is unknown");
+            } else if (!version.includes(needed)) {
                 return Optional.of("the group uses " + describe(needed) + ", but " + peer + " only supports "
                         + describe(version) + "; start it with " + remedy(needed, version));
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -167,6 +168,34 @@ class ReplicaVersionTest extends ReplicaTest {
         restartAs(waiting, 2);
         cluster.await(cluster.changeMembership(now, members -> members.withVoter(waiting, "")), SOON);
         awaitVersion(2);
+    }
+
+    @Test
+    void aProcessIsAskedForItsVersionAgainAfterItsConnectionHasEnded() {
+        assertThat(failureOf(addAfterAReset(1))).hasMessageContaining("n4 only supports version 1 of the application");
+        var fitting = addAfterAReset(2);
+        assertThat(cluster.await(fitting, SOON).voters()).hasSize(5);
+    }
+
+    /** The connection of n4 ends after its answer, while the change waits for n5. */
+    private CompletableFuture<Membership> addAfterAReset(int versionOfN4) {
+        prepare(5, 1);
+        PeerId early = cluster.peer(4);
+        PeerId late = cluster.peer(5);
+        cluster.options(peer ->
+                        options.version(peer.equals(early) ? versionOfN4 : 2).build())
+                .voters(peer -> others(early, late))
+                .joining(List.of(early, late))
+                .start();
+        PeerId leader = cluster.awaitLeader(SOON);
+        runUntil(() -> version(leader) == 2);
+        cluster.crash(late);
+        var change =
+                cluster.changeMembership(leader, now -> now.withVoter(early, "").withVoter(late, ""));
+        run(1_000);
+        simulation.network().reset(leader, early);
+        cluster.restart(late);
+        return change;
     }
 
     /** The request to add a member fails at its deadline, but the change is in the log and takes effect later. */
