@@ -396,7 +396,7 @@ final class GroupFormation {
     /** Handles an introduction. The reply is sent after the peer's storage id is durable. */
     void onHello(PeerId from, long storageId, Introduction introduction) {
         joinGroupOf(introduction);
-        if (refuses(from, storageId) || isRemovedFounder(from, introduction)) {
+        if (refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
             return;
         }
         if (isSameGroup(from, introduction)) {
@@ -412,20 +412,18 @@ final class GroupFormation {
     }
 
     /**
-     * Returns whether a removed member has lost its storage and wants to form the group again. With the other removed
-     * members, it could form a second group.
+     * Returns whether the peer wants to form the group, but may be a removed member that has lost its storage. With the
+     * other removed members, it could form a second group. A replica that is not in its own log cannot tell.
      */
-    private boolean isRemovedFounder(PeerId from, Introduction introduction) {
-        boolean isRemoved = isMember()
-                && stored.isListed()
-                && stored.membershipIndex() > 0
-                && !stored.isListed(from)
-                && !introduction.getMember()
-                && introduction.hasGroup();
+    private boolean mayBeRemovedFounder(PeerId from, Introduction introduction) {
+        if (!isMember() || introduction.getMember() || !introduction.hasGroup()) {
+            return false;
+        }
+        boolean isRemoved = stored.isListed() && stored.membershipIndex() > 0 && !stored.isListed(from);
         if (isRemoved && mismatched.add(from)) {
             LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", parts.name(), from);
         }
-        return isRemoved;
+        return isRemoved || !stored.isListed();
     }
 
     /**

@@ -110,8 +110,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Deletes the data of a group from this process. Close the group's replica first. The name cannot be used again on
-     * this node; see {@link Storage#removeGroup}.
+     * Deletes the data of a group from this process. Close the group's replica first. A later replica of this group
+     * starts like one with a new disk.
      *
      * @throws IllegalStateException if the group's replica is not closed, or if the node is closed
      */

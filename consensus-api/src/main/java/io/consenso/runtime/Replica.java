@@ -116,6 +116,10 @@ public final class Replica implements AutoCloseable {
                 setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
         ReplicaOptions options = parts.options();
         new FrameLimit(parts.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());
+        parts.storage()
+                .reuseGroup(
+                        parts.group(),
+                        StoredState.emptyWithId(parts.host().random().nextLong() | 1));
         Log stored = parts.storage().log(parts.group());
         StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine);
         state.group().ifPresent(setup::requireFits);

@@ -487,6 +487,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             // The messages of this poll may be for new members.
             formation.follow(ready.progress().membership());
         }
+        log.stored().follow(ready.progress().role());
         log.stored().raise(apply.version());
         Log.Batch change = log.append(ready);
         if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {

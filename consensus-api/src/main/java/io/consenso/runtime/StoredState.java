@@ -9,6 +9,7 @@ import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
@@ -52,6 +53,7 @@ final class StoredState {
     private boolean hasJoined;
     private Optional<Membership> membership = Optional.empty();
     private volatile boolean isListed;
+    private boolean mayLead;
     private Version version;
     private boolean changed;
 
@@ -87,6 +89,12 @@ final class StoredState {
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
+    }
+
+    /** Returns the hard state of a replica that has no data, and is another storage than its node for its peers. */
+    static Bytes emptyWithId(long storageId) {
+        return Bytes.wrap(
+                RuntimeState.newBuilder().setStorageId(storageId).build().toByteArray());
     }
 
     private static PeerId peerOf(PeerStorage stored) throws IOException {
@@ -243,6 +251,7 @@ final class StoredState {
         // If this replica has lost the storage of a founder, it is not that founder any more.
         if (exists) {
             isListed = false;
+            mayLead = false;
         }
         changed = true;
     }
@@ -265,6 +274,11 @@ final class StoredState {
         }
         membership = Optional.of(members);
         isListed = members.contains(self) && isSelf(members.member(self));
+    }
+
+    /** Sets the role in the protocol. A removed replica may still campaign or lead. */
+    void follow(Role role) {
+        mayLead = role != Role.LEARNER && role != Role.WITNESS;
     }
 
     /**
@@ -291,11 +305,13 @@ final class StoredState {
     }
 
     /**
-     * Returns whether the peer is a member according to a log that is recent enough to contain this replica. Only then
-     * is another storage of the peer an error.
+     * Returns whether the log says which storage of the peer counts. It always does for a replica that may count votes.
+     * Only a replica that waits to be added must accept any storage, because its leader may be newer than its log.
      */
     boolean isListed(PeerId peer) {
-        return isListed && membership.orElseThrow().contains(peer);
+        return (isListed || mayLead)
+                && membership.isPresent()
+                && membership.get().contains(peer);
     }
 
     /** Returns the members according to the log, and the other given processes. */

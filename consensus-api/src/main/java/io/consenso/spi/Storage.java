@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spi;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -64,8 +65,8 @@ public interface Storage extends Closeable {
     }
 
     /**
-     * Deletes the log and the snapshots of a group, durably, if there are any. Close the group's replica first. The
-     * name cannot be used again: {@link #log} and {@link #snapshots} then throw {@link IllegalStateException}.
+     * Deletes the log and the snapshots of a group, durably, if there are any. Close the group's replica first.
+     * Until {@link #reuseGroup}, {@link #log} and {@link #snapshots} throw {@link IllegalStateException} for this name.
      * Otherwise the other members would believe that a new replica in this storage still has the deleted data.
      *
      * @throws IOException if it is unknown whether the group is deleted. Close and open the storage before you try
@@ -75,6 +76,15 @@ public interface Storage extends Closeable {
     default void removeGroup(String group) throws IOException {
         throw new UnsupportedOperationException(getClass().getName() + " cannot remove a group");
     }
+
+    /**
+     * Creates a removed group again, with only this hard state, atomically and durably. Does nothing if the group exists or
+     * has never existed. The node calls this before each start of a replica; the hard state has a new storage id. By
+     * default, does nothing, so the name of a removed group stays unusable.
+     *
+     * @throws IOException if it is unknown whether the group is created
+     */
+    default void reuseGroup(String group, Bytes hardState) throws IOException {}
 
     /** Releases files and locks. Calling it again has no effect. */
     @Override

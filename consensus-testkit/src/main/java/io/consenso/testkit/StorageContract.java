@@ -4,6 +4,7 @@ package io.consenso.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
@@ -16,6 +17,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Storage.GroupBatch;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -190,6 +192,33 @@ public abstract class StorageContract extends StorageFixture {
         });
         storage().write(List.of(new GroupBatch("new", put(entry(1, 1, "new")))));
         nowAndAfterReopen(s -> assertThat(s.log("new").entries(1, 10, 1000)).containsExactly(entry(1, 1, "new")));
+    }
+
+    /** A storage that keeps the default of {@link Storage#reuseGroup} skips this test. */
+    @Test
+    void createsARemovedGroupAgainWithOnlyItsNewHardState() throws IOException {
+        storage().write(List.of(new GroupBatch("g", put(entry(1, 1, "old"))), new GroupBatch("g", hardState("old"))));
+        storage().reuseGroup("g", Bytes.ofUtf8("ignored"));
+        storage().reuseGroup("never there", Bytes.ofUtf8("ignored"));
+        assertThat(storage().log("g").hardState()).contains(Bytes.ofUtf8("old"));
+        assertThat(storage().log("never there").hardState()).isEmpty();
+        assumeTrue(reusesGroups());
+        for (String state : List.of("second", "third")) {
+            storage().removeGroup("g");
+            storage().reuseGroup("g", Bytes.ofUtf8(state));
+            nowAndAfterReopen(s -> {
+                assertThat(s.log("g").hardState()).contains(Bytes.ofUtf8(state));
+                assertThat(s.log("g").lastIndex()).isZero();
+                assertThat(s.snapshots("g").latest()).isEmpty();
+            });
+            storage().write(List.of(new GroupBatch("g", put(entry(1, 2, state)))));
+            nowAndAfterReopen(s -> assertThat(s.log("g").entries(1, 10, 1000)).containsExactly(entry(1, 2, state)));
+        }
+    }
+
+    private boolean reusesGroups() throws IOException {
+        return Arrays.stream(storage().getClass().getMethods())
+                .anyMatch(method -> method.getName().equals("reuseGroup") && !method.isDefault());
     }
 
     @Test

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -324,8 +325,12 @@ public final class RocksStorage implements Storage {
         if (table.isRemoved(name)) {
             throw new IllegalStateException("group '" + name + "' was removed from this storage, " + directory);
         }
+        return create(name, encoded, Log.Batch.EMPTY);
+    }
+
+    private Group create(String name, byte[] encoded, Log.Batch first) throws IOException {
         int number = table.nextNumber();
-        commit(List.of(GroupChange.ofName(number, encoded)));
+        commit(List.of(new GroupChange(number, Bytes.wrap(encoded), first, List.of())));
         Group group = newGroup(table.log(number));
         groups.put(name, group);
         return group;
@@ -350,6 +355,24 @@ public final class RocksStorage implements Storage {
             groups.remove(name);
             group.snapshots().close();
             DurableFiles.deleteTree(snapshotsOf(name, group.log().number()));
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    @Override
+    public void reuseGroup(String name, Bytes hardState) throws IOException {
+        if (groups.containsKey(name)) {
+            return;
+        }
+        writing.lock();
+        try {
+            if (!groups.containsKey(name) && table.isRemoved(name)) {
+                refuseUnlessUsable();
+                Log.Batch first =
+                        new Log.Batch(Optional.of(hardState), OptionalLong.empty(), List.of(), Optional.empty());
+                create(name, GroupNames.encode(name), first);
+            }
         } finally {
             writing.unlock();
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.Bytes;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -45,6 +46,11 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public void removeGroup(String group) throws IOException {
         storage.removeGroup(group);
+    }
+
+    @Override
+    public void reuseGroup(String group, Bytes hardState) throws IOException {
+        storage.reuseGroup(group, hardState);
     }
 
     @Override

@@ -294,6 +294,12 @@ public final class SimulatedDisk {
         snapshots.remove(group);
     }
 
+    void reuse(String group, Log.Batch first) {
+        removed.remove(group);
+        log(group).apply(first);
+        safeLog(group).apply(first);
+    }
+
     boolean isRemoved(String group) {
         return removed.contains(group);
     }

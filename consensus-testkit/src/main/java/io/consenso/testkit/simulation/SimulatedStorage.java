@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.Bytes;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The disk as one process has opened it. Writes do nothing once the process is dead. */
@@ -70,6 +72,14 @@ final class SimulatedStorage implements Storage {
         if (process.mayAct()) {
             disk.remove(group);
             snapshots.remove(group);
+        }
+    }
+
+    @Override
+    public void reuseGroup(String group, Bytes hardState) {
+        requireOpen();
+        if (disk.isRemoved(group) && process.mayAct()) {
+            disk.reuse(group, new Log.Batch(Optional.of(hardState), OptionalLong.empty(), List.of(), Optional.empty()));
         }
     }
 

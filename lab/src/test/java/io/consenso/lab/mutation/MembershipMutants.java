@@ -443,7 +443,7 @@ final class MembershipMutants {
                         "second-group-of-removed-members",
                         "Removed members with empty storages do not form the group again.",
                         "runtime/GroupFormation",
-                        "|| isRemovedFounder(from, introduction)",
+                        "|| mayBeRemovedFounder(from, introduction)",
                         "",
                         "ReplicaMembershipTest#removedMembersWithEmptyDisksDoNotFormASecondGroup"),
                 mutant(

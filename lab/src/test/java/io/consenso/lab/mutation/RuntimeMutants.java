@@ -34,6 +34,7 @@ final class RuntimeMutants {
                         identity(),
                         RuntimeLimitMutants.all(),
                         VersionMutants.all(),
+                        IdentityMutants.all(),
                         MembershipMutants.runtime(),
                         OperationMutants.all())
                 .flatMap(List::stream)

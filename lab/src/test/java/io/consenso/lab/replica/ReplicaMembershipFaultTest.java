@@ -49,7 +49,10 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
     }
 
     private Membership change(UnaryOperator<Membership> change) {
-        runUntil(() -> cluster.leader().isPresent());
+        // A leader that has removed itself is about to hand over.
+        runUntil(() -> cluster.leader()
+                .filter(leader -> cluster.status(leader).membership().isVoter(leader))
+                .isPresent());
         return cluster.await(cluster.changeMembership(cluster.leader().orElseThrow(), change), Duration.ofSeconds(60));
     }
 

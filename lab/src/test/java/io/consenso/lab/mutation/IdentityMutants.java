@@ -1,0 +1,37 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import static io.consenso.lab.mutation.RuntimeMutants.mutant;
+
+import java.util.List;
+
+/** Bugs that take a name for the identity of a storage, a group or a history. */
+final class IdentityMutants {
+    private IdentityMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "removed-replica-counts-any-storage",
+                        "A replica that may count votes checks the storage of each member, also after its removal.",
+                        "StoredState",
+                        "(isListed || mayLead)",
+                        "isListed",
+                        "ReplicaStorageIdTest#aRemovedMemberThatOnceJoinedDoesNotCountTheVoteOfAnEmptyDisk"),
+                mutant(
+                        "removed-replica-confirms-founders",
+                        "A replica that is not in its own log confirms no founder.",
+                        "GroupFormation",
+                        "return isRemoved || !stored.isListed();",
+                        "return isRemoved;",
+                        "ReplicaStorageIdTest#aRemovedReplicaDoesNotHelpEmptyFoundersToFormTheGroupAgain"),
+                mutant(
+                        "removed-group-keeps-its-storage-id",
+                        "A replica whose data was removed has a new storage id.",
+                        "StoredState",
+                        "RuntimeState.newBuilder().setStorageId(storageId)",
+                        "RuntimeState.newBuilder()",
+                        "ReplicaStorageIdTest#aMemberThatHasRemovedTheDataOfItsGroupHasNoVote"));
+    }
+}
