@@ -85,9 +85,9 @@ public interface Engine<M> {
     void disconnected(PeerId peer);
 
     /**
-     * Reports that this leader proposes nothing, because too many bytes wait for its disk, while other replicas can
-     * still write. Called repeatedly as long as this is true. A leader that is blocked for as long as an election takes
-     * should hand over. By default, ignored.
+     * Reports that committed entries wait for the disk of this leader, so other replicas can still write. Called
+     * repeatedly as long as this is true. A leader whose disk hangs for as long as an election takes should hand over,
+     * without a write of its own. By default, ignored.
      *
      * @param nanos how long the disk has not completed a write
      */

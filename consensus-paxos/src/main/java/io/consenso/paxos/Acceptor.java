@@ -155,6 +155,8 @@ final class Acceptor {
             return;
         }
         if (votedBallot == node.promised()) {
+            // A repeated proposal writes no record.
+            node.storeChosen();
             node.sendAfterPersist(leader.orElseThrow(), new Accepted(votedBallot, node.chosen(), voted));
         }
         voted = new ArrayList<>();

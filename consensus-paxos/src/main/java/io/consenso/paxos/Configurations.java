@@ -26,6 +26,7 @@ final class Configurations {
     private final PaxosOptions options;
     private final Map<Integer, PeerId> owners = new HashMap<>();
     private int ownNumber;
+    private boolean mayCampaign;
     private Membership membership;
     private Quorums old;
     private Quorums latest;
@@ -90,6 +91,7 @@ final class Configurations {
         }
         stable = new WindowQuorums(self, isIn, List.of(latest));
         transition = new WindowQuorums(self, isIn, List.of(old, latest));
+        mayCampaign = transition.isVoter() && !changed.isWitness(self);
         listOthers();
     }
 
@@ -108,6 +110,14 @@ final class Configurations {
     /** Returns the quorums that decide in the slots in which a leader may propose, if it knows the log up to a slot. */
     WindowQuorums after(long chosen) {
         return chosen + 1 < firstOfLatest ? transition : stable;
+    }
+
+    /**
+     * Returns whether this replica may try to lead. An old voter may do so until the change is complete, because the
+     * new voters may not know yet that they decide. A witness could not send the commands to the others.
+     */
+    boolean mayCampaign() {
+        return mayCampaign;
     }
 
     /** Returns the last slot in which the old voters decide, or 0 if no new voters have been chosen. */

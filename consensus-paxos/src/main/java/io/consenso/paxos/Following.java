@@ -39,10 +39,10 @@ final class Following extends Phase {
 
     @Override
     Role role() {
-        if (!node().isVoter()) {
-            return Role.LEARNER;
+        if (node().mayLead()) {
+            return Role.FOLLOWER;
         }
-        return node().mayLead() ? Role.FOLLOWER : Role.WITNESS;
+        return node().isVoter() ? Role.WITNESS : Role.LEARNER;
     }
 
     @Override

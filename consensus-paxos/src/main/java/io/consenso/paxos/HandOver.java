@@ -6,9 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.parts.ReadLease;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -55,11 +53,15 @@ final class HandOver {
      * this one.
      */
     void resign() {
-        Set<PeerId> electorate =
-                node.otherVoters().stream().filter(this::answers).collect(Collectors.toSet());
-        if (node.quorums().isQ1(electorate)) {
-            transfer(electorate.stream());
+        if (canOthersElect()) {
+            transfer(node.otherVoters().stream());
         }
+    }
+
+    /** Returns whether the other voters that answer can elect a leader without this one. */
+    boolean canOthersElect() {
+        return node.quorums()
+                .isQ1(node.otherVoters().stream().filter(this::answers).toList());
     }
 
     private void transfer(Stream<PeerId> candidates) {
@@ -104,7 +106,7 @@ final class HandOver {
         }
     }
 
-    /** Asks the successor to start phase 1. Call this when all proposals of the leader are chosen. */
+    /** Asks the successor to start phase 1. Call this when the leader knows all chosen values and has no open proposal. */
     void tellSuccessor() {
         if (successor.isPresent() && !isSuccessorTold) {
             lease.end();

@@ -61,7 +61,6 @@ final class Leading extends Phase {
      */
     private long takeOverTo;
 
-    private final long initialTakeOverTo;
     private long nextSlot;
     private long openBytes;
     private long heartbeatAt;
@@ -92,6 +91,8 @@ final class Leading extends Phase {
         long sentChosen;
         /** The last slot for which the peer has voted. */
         long votedTo;
+
+        long votedAt;
         /** The peer would still know after a restart that all slots up to here are chosen. */
         long durablyKnown;
         /** A proposal is sent again if the peer has not voted for it within this time. */
@@ -111,6 +112,7 @@ final class Leading extends Phase {
 
         Peer(long now, long repeatAfterNanos) {
             heardAt = now;
+            votedAt = now;
             repeatedAt = now;
             this.repeatAfterNanos = repeatAfterNanos;
         }
@@ -129,7 +131,6 @@ final class Leading extends Phase {
         members = new MembershipProposer(node, learner, promises, this);
         nextSlot = node.chosen() + 1;
         takeOverTo = Math.max(node.records().last(), promises.last());
-        initialTakeOverTo = takeOverTo;
         lastProgressAt = node.now();
         takeOver();
         heartbeat();
@@ -282,6 +283,7 @@ final class Leading extends Phase {
     void persisted() {
         while (!ownVotes.isEmpty() && ownVotes.element().batch() <= node().durableBatch()) {
             long slot = ownVotes.remove().slot();
+            peer(node().self()).votedAt = node().now();
             peer(node().self()).votedTo = Math.max(peer(node().self()).votedTo, slot);
             vote(slot, node().self());
         }
@@ -293,6 +295,7 @@ final class Leading extends Phase {
             return;
         }
         heard(from, accepted.chosen());
+        peer(from).votedAt = node().now();
         peer(from).durablyKnown = Math.max(peer(from).durablyKnown, accepted.chosen());
         for (Slots slots : accepted.slots()) {
             peer(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
@@ -400,6 +403,11 @@ final class Leading extends Phase {
         return node().now() - peer(peer).heardAt < withinNanos;
     }
 
+    /** Returns whether the voter has voted within this time. A voter whose disk hangs answers, but does not vote. */
+    boolean hasVoted(PeerId voter, long withinNanos) {
+        return node().now() - peer(voter).votedAt < withinNanos;
+    }
+
     /** Returns the last slot up to which the peer durably knows the chosen values. */
     long durablyKnownAt(PeerId peer) {
         return peer(peer).durablyKnown;
@@ -412,7 +420,7 @@ final class Leading extends Phase {
             node().otherVoters().forEach(this::repeat);
             informWitnesses();
             handOver.tick();
-            if (!undecidable.isEmpty()) {
+            if (!undecidable.isEmpty() || !hasPromises()) {
                 requestPromises(node().otherVoters());
             }
             members.tick();
@@ -584,8 +592,7 @@ final class Leading extends Phase {
             // Other voters may decide now than at the last reply.
             confirmReads();
         }
-        // The leader knows which slots are chosen only after it has completed the slots of earlier leaders.
-        if (node().chosen() >= initialTakeOverTo && reads.open()) {
+        if (hasAuthority() && reads.open()) {
             heartbeat();
             confirmReads();
         }
@@ -594,8 +601,24 @@ final class Leading extends Phase {
             if (!node().isVoter() && node().membership().change().isEmpty()) {
                 handOver.leave();
             }
-            handOver.tellSuccessor();
+            if (hasAuthority()) {
+                handOver.tellSuccessor();
+            }
         }
+    }
+
+    /**
+     * Returns whether no earlier leader can have chosen a value that this one lacks, or can still have a lease. An
+     * election shows this only for the voters of that time. The slots that this leader completes or learns may bring
+     * other voters, with whom an earlier leader has continued.
+     */
+    private boolean hasAuthority() {
+        return hasPromises() && node().chosen() >= Math.max(promises.last(), promises.chosen());
+    }
+
+    /** Returns whether enough voters of the next slots have promised. */
+    private boolean hasPromises() {
+        return node().quorums().isQ1(promises.from());
     }
 
     private void sendChosen(PeerId id) {
@@ -669,9 +692,9 @@ final class Leading extends Phase {
      * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no values to send.
      */
     private long watermarkForWitnesses() {
-        long watermark = Math.min(node().chosen(), node().durableChosen());
+        long watermark = isLate(node().self()) ? node().chosen() : node().durableChosen();
         // A leader that has lost its vote is not asked after an election, so a voter must know as much.
-        long anywhere = node().isVoter() ? watermark : node().configurations().lastOfOldVoters();
+        long anywhere = node().isVoter() ? node().durableChosen() : 0;
         for (PeerId voter : node().otherVoters()) {
             if (!node().isWitness(voter)) {
                 anywhere = Math.max(anywhere, peer(voter).durablyKnown);

@@ -10,6 +10,7 @@ import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.spi.Entry;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -145,9 +146,6 @@ final class MembershipProposer {
 
     private void complete() {
         long last = node.configurations().lastOfOldVoters();
-        if (!node.quorumsAt(last + 1).isQ1(promises.from()) && isTicked) {
-            leader.requestPromises(node.otherVoters());
-        }
         // The first no-op of the new voters tells them that all earlier slots are chosen.
         while (leader.nextSlot() <= last + 1 && leader.mayProposeNext()) {
             leader.proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
@@ -155,12 +153,33 @@ final class MembershipProposer {
         if (leader.nextSlot() <= last + 1 || !leader.mayProposeNext()) {
             return;
         }
-        if (node.quorumsAt(last + 1).reachedAgainstElections(this::durablyKnownAt) >= last) {
+        if (isKnownToNewVoters(last)) {
             propose(MembershipChange.complete(node.membership(), leader.nextSlot()));
         } else if (isTicked && leader.isIdle()) {
             // A vote also reports what the voter durably knows.
             leader.proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
         }
+    }
+
+    /**
+     * Returns whether the new voters can do without the old ones. Every election quorum must contain a voter that
+     * durably knows the slots up to {@code last}. A witness has no values to send, so it stands in only for voters with
+     * data that have failed, and not for all of them.
+     */
+    private boolean isKnownToNewVoters(long last) {
+        Quorums next = node.quorumsAt(last + 1);
+        if (next.reachedAgainstElections(voter -> node.isWitness(voter) ? 0 : durablyKnownAt(voter)) >= last) {
+            return true;
+        }
+        List<PeerId> withData =
+                next.voters().stream().filter(voter -> !node.isWitness(voter)).toList();
+        return next.reachedAgainstElections(this::durablyKnownAt) >= last
+                && withData.stream().anyMatch(voter -> durablyKnownAt(voter) >= last)
+                && withData.stream().allMatch(voter -> durablyKnownAt(voter) >= last || hasFailed(voter));
+    }
+
+    private boolean hasFailed(PeerId voter) {
+        return !leader.hasVoted(voter, node.electionTimeoutNanos());
     }
 
     private long durablyKnownAt(PeerId voter) {

@@ -103,7 +103,11 @@ sealed interface Message {
         }
     }
 
-    /** Phase 2b: confirms that the sender has durably accepted the leader's values in these slots. */
+    /**
+     * Phase 2b: confirms that the sender has durably accepted the leader's values in these slots.
+     *
+     * @param chosen the sender still knows this after a restart
+     */
     record Accepted(long ballot, long chosen, List<Slots> slots) implements Balloted {
         public Accepted {
             slots = List.copyOf(slots);

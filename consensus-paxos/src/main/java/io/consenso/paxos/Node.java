@@ -133,9 +133,8 @@ final class Node {
         return configurations.isWitness(peer);
     }
 
-    /** Returns whether this replica is a voter that can lead. A witness could not send the commands to the others. */
     boolean mayLead() {
-        return isVoter() && !isWitness(self);
+        return configurations.mayCampaign();
     }
 
     boolean isSoleVoter() {
@@ -214,6 +213,11 @@ final class Node {
         chosen = slot;
     }
 
+    /** Makes the next write store the last chosen slot, even if it contains nothing else. */
+    void storeChosen() {
+        isWatermarkDue |= hardState.watermark() < chosen;
+    }
+
     /**
      * Returns whether this replica would still know after a restart that all slots of the old voters are chosen. The
      * old voters may end when enough new ones know it.
@@ -277,7 +281,8 @@ final class Node {
 
     /**
      * Returns the changes since the last poll. A batch gets a new number unless it is empty. The last chosen slot is
-     * stored only when there is something else to write, or when it ends the decisions of the old voters.
+     * stored only when there is something else to write, when a vote reports it, or when it ends the decisions of the
+     * old voters.
      */
     Log.Batch drainWrite() {
         Optional<Bytes> state = Optional.empty();

@@ -23,13 +23,13 @@ final class Proposer {
     private Phase phase;
     private int duelsLost;
     private long raiseAt = Long.MIN_VALUE;
-    private boolean isVoter;
+    private boolean mayLead;
 
     Proposer(Node node, Learner learner, Acceptor acceptor) {
         this.node = node;
         this.learner = learner;
         this.acceptor = acceptor;
-        isVoter = node.isVoter();
+        mayLead = node.mayLead();
         phase = node.isSoleVoter() ? Following.withTimeout(node, 0) : Following.withElectionTimeout(node);
     }
 
@@ -65,14 +65,14 @@ final class Proposer {
     }
 
     /**
-     * Hands over if the disk has blocked this leader for an election timeout. If no voter has taken over within another
-     * one, steps down.
+     * Hands over if the disk of this leader has hung for an election timeout. If no voter has taken over within another
+     * one, steps down, unless the others could not elect a leader.
      */
     void blockedByDisk(long nanos) {
         if (phase instanceof Leading leading && nanos >= node.electionTimeoutNanos()) {
             if (nanos < 2 * node.electionTimeoutNanos()) {
                 leading.handOver().resign();
-            } else {
+            } else if (leading.handOver().canOthersElect()) {
                 become(Following.withElectionTimeout(node));
             }
         }
@@ -91,15 +91,15 @@ final class Proposer {
         }
     }
 
-    /** Prepares a higher ballot, or stops leading if this replica is no longer a voter. */
+    /** Prepares a higher ballot, or stops leading if this replica may no longer lead. */
     private void prepareAgain() {
-        become(node.isVoter() ? new Preparing(node, learner) : Following.withElectionTimeout(node));
+        become(node.mayLead() ? new Preparing(node, learner) : Following.withElectionTimeout(node));
     }
 
     /** Handles a change of the members that has made this replica a voter, or that has removed it. */
-    private void checkVoter() {
-        if (isVoter != node.isVoter()) {
-            isVoter = node.isVoter();
+    private void checkMayLead() {
+        if (mayLead != node.mayLead()) {
+            mayLead = node.mayLead();
             if (!(phase instanceof Leading)) {
                 postponeElection();
             }
@@ -108,7 +108,7 @@ final class Proposer {
 
     /** Switches to the next phase if the current one is complete. */
     void proceed() {
-        checkVoter();
+        checkMayLead();
         if (phase instanceof Polling polling && polling.isGranted()) {
             become(new Preparing(node, learner));
         } else if (phase instanceof Preparing preparing && preparing.isPrepared()) {
@@ -178,7 +178,7 @@ final class Proposer {
             return;
         }
         if (phase instanceof Leading leading
-                && node.isVoter()
+                && node.mayLead()
                 && leading.successor().isEmpty()
                 && leading.isHeardWithin(node.electionTimeoutNanos())
                 && node.now() >= raiseAt) {

@@ -92,7 +92,9 @@ final class QuorumReads {
             Round round = new Round(nextProbe++, waiting, node.now());
             waiting = new ArrayList<>();
             rounds.add(round);
-            answered(round, node.self(), node.records().last());
+            if (node.isVoter()) {
+                answered(round, node.self(), node.records().last());
+            }
             node.otherVoters().forEach(voter -> node.send(voter, new ReadProbe(round.probe)));
         }
         Iterator<Round> all = rounds.iterator();

@@ -41,7 +41,12 @@ final class WindowQuorums {
 
     /** Returns whether these voters can elect a leader. */
     boolean isQ1(Collection<PeerId> peers) {
-        return all.stream().allMatch(quorums -> quorums.isQ1(peers));
+        for (Quorums quorums : all) {
+            if (!quorums.isQ1(peers)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns whether no value can be chosen without one of these voters. */

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
+import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ final class EngineHarness {
 
     PaxosOptions options = PaxosClusters.OPTIONS;
     Optional<SnapshotMeta> snapshot = Optional.empty();
+    Predicate<Membership.Member> isSelf = member -> true;
 
     /** Negative, because a monotonic clock may be. */
     long now = -1_000_000_000_000L;
@@ -90,7 +93,14 @@ final class EngineHarness {
     EngineHarness start() {
         engine = new Paxos.Factory(options)
                 .create(new EngineFactory.Boot(
-                        self(), membership, snapshot, log.hardState(), new RottenLog(), new SplittableRandom(7), now));
+                        self(),
+                        isSelf,
+                        membership,
+                        snapshot,
+                        log.hardState(),
+                        new RottenLog(),
+                        new SplittableRandom(7),
+                        now));
         return this;
     }
 
@@ -223,6 +233,11 @@ final class EngineHarness {
 
     static Entry noop(long slot, long ballot) {
         return new Entry(slot, ballot, Entry.Kind.NOOP, Bytes.EMPTY);
+    }
+
+    /** Returns the entry for a step of a change of the members. */
+    static Entry step(long ballot, Membership before, Membership next) {
+        return new Entry(next.index(), ballot, Entry.Kind.MEMBERSHIP, MembershipCodec.encode(before, next));
     }
 
     static Message.Accept accept(long ballot, long watermark, Entry... entries) {

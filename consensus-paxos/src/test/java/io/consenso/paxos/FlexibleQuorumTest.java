@@ -94,4 +94,17 @@ class FlexibleQuorumTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no voter in common");
     }
+
+    @Test
+    void aLeaderWhoseDiskHangsStaysIfNoOtherCanBeElected() {
+        EngineCluster<Message> cluster = PaxosClusters.of(
+                        3, 1, PaxosClusters.OPTIONS.toBuilder().quorums(3, 2).build())
+                .start();
+        cluster.elect(cluster.n(1));
+        cluster.n(1).diskInstant(false);
+        cluster.n(1).input(engine -> engine.blockedByDisk(2 * PaxosClusters.T));
+        cluster.n(1).propose("a");
+        cluster.settle();
+        assertThat(cluster.n(2).appliedPayloads()).containsExactly("a");
+    }
 }

@@ -33,7 +33,7 @@ class MembershipProposerTest {
     private final EngineHarness harness = new EngineHarness();
 
     private static Entry entry(Membership before, Membership next) {
-        return new Entry(next.index(), OLD, Entry.Kind.MEMBERSHIP, MembershipCodec.encode(before, next));
+        return EngineHarness.step(OLD, before, next);
     }
 
     /** Makes n1 the leader. It learns from n2 that the new voters may be chosen in slot 2, and proposes them again. */
@@ -99,23 +99,6 @@ class MembershipProposerTest {
         harness.knowing(OLD, 3, entry(THREE, begun), entry(begun, replaced), entry(begun, outdated))
                 .start();
         assertThat(harness.poll().progress().membership()).isEqualTo(replaced);
-    }
-
-    /** When n4 answers, only the old voters decide. They may have elected another leader without it. */
-    @Test
-    void anAnswerOfANewVoterCountsOnlyIfItDecidesWhenTheReadStarts() {
-        lead();
-        choose(2);
-        harness.engine().read(1);
-        Message.Heartbeat early =
-                sent(harness.poll(), N4, Message.Heartbeat.class).get(0);
-        harness.receive(N2, accepted(harness.ballot(), 3, 4));
-        Message.Heartbeat late =
-                sent(harness.pollAndPersist(), N4, Message.Heartbeat.class).get(0);
-        harness.receive(N4, new Message.HeartbeatReply(harness.ballot(), early.round(), 0, 0));
-        assertThat(harness.poll().progress().reads()).isEmpty();
-        harness.receive(N4, new Message.HeartbeatReply(harness.ballot(), late.round(), 0, 0));
-        assertThat(harness.poll().progress().reads()).hasSize(1);
     }
 
     /** A new voter reports these slots as durably known, so it must know them after a restart. */

@@ -367,4 +367,21 @@ class MembershipScenarioTest {
         cluster.settle();
         assertThat(cluster.n(2).appliedPayloads()).endsWith("a");
     }
+
+    /** The new voters do not know that they are voters, so none of them starts an election. */
+    @Test
+    void oldVotersLeadUntilTheChangeIsComplete() {
+        EngineCluster<Message> cluster = led(3, 4);
+        request(cluster, 4, 5, 6);
+        runTo(cluster, Stage.DECIDED, 4);
+        cluster.isolate(List.of(cluster.n(4), cluster.n(5), cluster.n(6)));
+        cluster.run(T / 2);
+        assertThat(Stage.IN_FORCE.isReached(cluster.n(2), 4)).isTrue();
+        assertThat(Stage.IN_FORCE.isReached(cluster.n(3), 4)).isTrue();
+        cluster.n(1).crash(0);
+        cluster.heal();
+        assertChanged(cluster, 4, 5, 6);
+        cluster.run(T);
+        assertThat(cluster.n(2).role()).isEqualTo(Role.LEARNER);
+    }
 }

@@ -422,7 +422,11 @@ final class PaxosInvariants implements EngineObserver<Message> {
         } else if (message instanceof Message.Promise promise) {
             checkPromised(replica, promise);
         } else if (message instanceof Message.Accepted accepted) {
-            checkPromised(replica, accepted);
+            HardState disk = checkPromised(replica, accepted);
+            violations.check(
+                    accepted.chosen() <= Math.max(disk.watermark(), replica.covered()),
+                    "durability",
+                    () -> accepted + " leaves " + replica + ", on its disk is " + disk);
             accepted.slots().forEach(slots -> votes(replica, accepted, slots));
         } else if (message instanceof Message.ReadProbeReply reply) {
             long last = Math.max(durable.apply(from).lastIndex(), replica.covered());

@@ -341,4 +341,18 @@ class PhaseTwoScenarioTest {
         assertThat(sent(harness.receive(N2, learnRequest(1, 1)).poll(), N2, Message.LearnReply.class))
                 .containsExactly(EngineHarness.learnReply(1, entry(1, harness.ballot(), "a")));
     }
+
+    /** The leader tells a witness what the voters durably know. A repeated proposal needs no write of its own. */
+    @Test
+    void aRepeatedVoteReportsOnlyChosenSlotsThatARestartKeeps() {
+        EngineHarness acceptor = new EngineHarness().start();
+        long ballot = EngineHarness.ballot(1, 2);
+        acceptor.receive(N2, accept(ballot, 0, entry(1, ballot, "a"), entry(2, ballot, "b")))
+                .pollAndPersist();
+        Ready<Message> ready =
+                acceptor.receive(N2, accept(ballot, 1, entry(2, ballot, "b"))).pollAndPersist();
+        assertThat(sent(ready, N2, Message.Accepted.class).get(0).chosen()).isEqualTo(1);
+        assertThat(ready.sendNow()).isEmpty();
+        assertThat(acceptor.start().poll().progress().commitIndex()).isEqualTo(1);
+    }
 }

@@ -10,6 +10,7 @@ import io.consenso.spi.Entry;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -137,6 +138,22 @@ public abstract class WitnessContract<M> {
         first.crash(0);
         first.start();
         cluster.runUntil(() -> first.isLeader() && first.appliedPayloads().contains("a"));
+    }
+
+    /** More entries follow than a Multi-Paxos voter accepts beyond those that it knows to be committed. */
+    @Test
+    void theOtherReplicaAndTheWitnessCommitAndTakeOverWhileTheDiskOfTheLeaderHangs() {
+        first.diskInstant(false);
+        first.propose("a");
+        cluster.run(timeoutNanos / 2);
+        for (int i = 0; i < 5; i++) {
+            first.propose(Collections.nCopies(500, "b").toArray(String[]::new));
+            cluster.settle();
+        }
+        assertThat(first.commit()).isEqualTo(first.log().lastIndex()).isGreaterThan(2500);
+        first.input(engine -> engine.blockedByDisk(timeoutNanos));
+        cluster.settle();
+        assertThat(second.isLeader()).isTrue();
     }
 
     @Test

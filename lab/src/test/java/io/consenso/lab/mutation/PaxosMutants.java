@@ -569,7 +569,7 @@ final class PaxosMutants {
                         "read-before-the-take-over",
                         "A new leader serves no read before the slots of earlier leaders are chosen.",
                         "Leading",
-                        "node().chosen() >= initialTakeOverTo && reads.open()",
+                        "hasAuthority() && reads.open()",
                         "reads.open()"),
                 mutant(
                         "follower-reads-by-itself",
