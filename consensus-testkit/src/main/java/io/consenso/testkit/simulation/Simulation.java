@@ -255,7 +255,7 @@ public final class Simulation implements AutoCloseable {
         process = null;
         lane = null;
         suspended.add(suspension);
-        Worker.run(this::happen);
+        continueElsewhere();
         suspension.turn.await();
         suspended.remove(suspension);
         process = outerProcess;
@@ -284,7 +284,7 @@ public final class Simulation implements AutoCloseable {
         caller = turn;
         goal = condition;
         goalNanos = untilNanos;
-        Worker.run(this::happen);
+        continueElsewhere();
         turn.await();
         caller = null;
         Throwable failed = failure;
@@ -297,28 +297,44 @@ public final class Simulation implements AutoCloseable {
         }
     }
 
+    /** Lets the simulation continue while this thread waits. A change of threads is slow, so only events get a worker. */
+    private void continueElsewhere() {
+        Event next = next();
+        if (next == null || next instanceof Suspension.Wake) {
+            happen(next).give();
+        } else {
+            Worker.run(() -> happen(next));
+        }
+    }
+
     /** Executes events on this thread until another thread must continue, and returns the turn of that thread. */
     @SuppressWarnings("NullAway") // there is a caller as long as events happen
-    private Worker.Turn happen() {
+    private Worker.Turn happen(@Nullable Event first) {
+        for (Event event = first; event != null; event = next()) {
+            fired++;
+            if (event instanceof Suspension.Wake wake) {
+                wake.suspension.end();
+                return wake.suspension.turn;
+            }
+            fire(event);
+        }
+        return caller;
+    }
+
+    /** Advances the time to the next event that happens, and returns it. Returns null if the caller must continue. */
+    private @Nullable Event next() {
         while (!isOver()) {
             Event event = queue.poll();
             if (event == null) {
                 now = Math.max(now, goalNanos == Long.MAX_VALUE ? now : goalNanos);
-                break;
+                return null;
             }
             now = Math.max(now, event.at);
-            if (event instanceof Suspension.Wake wake) {
-                if (mayWake(wake)) {
-                    fired++;
-                    wake.suspension.end();
-                    return wake.suspension.turn;
-                }
-            } else if (mayHappen(event)) {
-                fired++;
-                fire(event);
+            if (event instanceof Suspension.Wake wake ? mayWake(wake) : mayHappen(event)) {
+                return event;
             }
         }
-        return caller;
+        return null;
     }
 
     private boolean isOver() {
