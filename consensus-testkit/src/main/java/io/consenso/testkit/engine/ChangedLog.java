@@ -56,7 +56,7 @@ final class ChangedLog implements LogView {
         if (index < floor.index()) {
             return OptionalLong.empty();
         }
-        int position = position(index);
+        int position = SortedEntries.search(put, index);
         if (position < put.size() && put.get(position).index() == index) {
             return OptionalLong.of(put.get(position).epoch());
         }
@@ -80,7 +80,7 @@ final class ChangedLog implements LogView {
     private List<Entry> merged(long from, long toExclusive) {
         List<Entry> kept = before.entries(from, Math.min(toExclusive, keptTo + 1), Long.MAX_VALUE);
         List<Entry> all = new ArrayList<>();
-        int next = position(from);
+        int next = SortedEntries.search(put, from);
         for (Entry entry : kept) {
             for (; next < put.size() && put.get(next).index() < entry.index(); next++) {
                 all.add(put.get(next));
@@ -93,20 +93,5 @@ final class ChangedLog implements LogView {
             all.add(put.get(next));
         }
         return all;
-    }
-
-    /** Returns the position of the first new entry at or above the index. */
-    private int position(long index) {
-        int low = 0;
-        int high = put.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (put.get(middle).index() < index) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 }

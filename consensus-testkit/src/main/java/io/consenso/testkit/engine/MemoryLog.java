@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -20,7 +19,7 @@ import java.util.TreeSet;
  * reading a damaged entry throws {@link UncheckedIOException}, and overwriting it repairs it.
  */
 public final class MemoryLog implements Log {
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+    private final SortedEntries entries = new SortedEntries();
     private final TreeSet<Long> damaged = new TreeSet<>();
     private LogPosition floor = LogPosition.ZERO;
     private Optional<Bytes> hardState = Optional.empty();
@@ -32,7 +31,7 @@ public final class MemoryLog implements Log {
     /** Returns an independent copy, damage included. */
     public MemoryLog copy() {
         MemoryLog copy = new MemoryLog();
-        copy.entries.putAll(entries);
+        entries.all().forEach(copy.entries::put);
         copy.damaged.addAll(damaged);
         copy.floor = floor;
         copy.hardState = hardState;
@@ -47,17 +46,17 @@ public final class MemoryLog implements Log {
             isHardStateDamaged = false;
         }
         batch.truncateFrom().ifPresent(from -> {
-            entries.tailMap(from, true).clear();
+            entries.removeFrom(from);
             damaged.tailSet(from, true).clear();
         });
         for (Entry entry : batch.entries()) {
-            entries.put(entry.index(), entry);
+            entries.put(entry);
             if (!damaged.isEmpty()) {
                 damaged.remove(entry.index());
             }
         }
         batch.compactTo().filter(to -> to.index() > floor.index()).ifPresent(to -> {
-            entries.headMap(to.index(), true).clear();
+            entries.removeUpTo(to.index());
             damaged.headSet(to.index(), true).clear();
             floor = to;
         });
@@ -65,7 +64,7 @@ public final class MemoryLog implements Log {
 
     /** Removes everything. */
     public void clear() {
-        entries.clear();
+        entries.removeFrom(Long.MIN_VALUE);
         damaged.clear();
         floor = LogPosition.ZERO;
         hardState = Optional.empty();
@@ -74,12 +73,12 @@ public final class MemoryLog implements Log {
 
     /** Returns all entries in the order of their indexes, without checking for damage. */
     public List<Entry> all() {
-        return List.copyOf(entries.values());
+        return entries.all();
     }
 
     /** Damages the entry at this index. Does nothing if there is none. */
     public void damage(long index) {
-        if (entries.containsKey(index)) {
+        if (entries.get(index) != null) {
             damaged.add(index);
         }
     }
@@ -114,15 +113,15 @@ public final class MemoryLog implements Log {
 
     @Override
     public long lastIndex() {
-        return entries.isEmpty() ? floor.index() : Math.max(floor.index(), entries.lastKey());
+        return Math.max(floor.index(), entries.lastIndex());
     }
 
     @Override
     public long lastIndexToInspect() {
-        return entries.descendingMap().values().stream()
+        return entries.all().stream()
                 .filter(entry -> entry.kind() == Entry.Kind.MEMBERSHIP || damaged.contains(entry.index()))
                 .mapToLong(Entry::index)
-                .findFirst()
+                .max()
                 .orElse(0);
     }
 
@@ -142,7 +141,7 @@ public final class MemoryLog implements Log {
         }
         List<Entry> taken = new ArrayList<>();
         long bytes = 0;
-        for (Entry entry : entries.subMap(from, true, toExclusive, false).values()) {
+        for (Entry entry : entries.between(from, toExclusive)) {
             bytes += entry.size();
             if (bytes > bytesMax && !taken.isEmpty()) {
                 break;
@@ -160,7 +159,7 @@ public final class MemoryLog implements Log {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(floor.index() + "." + floor.epoch() + "|");
-        entries.values()
+        entries.all()
                 .forEach(e -> text.append(' ').append(e.index()).append('.').append(e.epoch()));
         return text.toString();
     }
