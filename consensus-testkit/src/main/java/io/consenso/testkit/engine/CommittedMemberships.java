@@ -48,9 +48,8 @@ final class CommittedMemberships {
     boolean isRight(PeerId self, Progress progress, LogView log) {
         Membership used = progress.membership();
         if (used.index() <= progress.commitIndex()) {
-            return at(progress.commitIndex())
-                    .filter(known -> isSame(self, used, known))
-                    .isPresent();
+            Optional<Membership> known = at(progress.commitIndex());
+            return known.isPresent() && isSame(self, used, known.get());
         }
         if (!used.contains(self) && used.equals(byIndex.get(used.index()))) {
             return true;
@@ -61,13 +60,15 @@ final class CommittedMemberships {
     }
 
     /** Compares two memberships. This is slow and needed at each poll, so the last equal pair is remembered. */
+    @SuppressWarnings("ReferenceEquality") // only a short cut
     private boolean isSame(PeerId self, Membership used, Membership known) {
-        Pair pair = new Pair(used, known);
-        boolean isSame = pair.equals(lastEqual.get(self))
-                || used.equals(known)
-                || (used.index() == 0 && used.equals(known.without(self)));
+        Pair last = lastEqual.get(self);
+        if (last != null && last.used() == used && last.known() == known) {
+            return true;
+        }
+        boolean isSame = used.equals(known) || (used.index() == 0 && used.equals(known.without(self)));
         if (isSame) {
-            lastEqual.put(self, pair);
+            lastEqual.put(self, new Pair(used, known));
         }
         return isSame;
     }

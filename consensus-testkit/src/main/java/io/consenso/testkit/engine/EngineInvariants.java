@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Checks the invariants of consensus at each poll of an engine. It observes all replicas of a group and their disks.
@@ -66,6 +65,7 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
     private final CommittedMemberships memberships = new CommittedMemberships();
     private BiPredicate<Membership, Set<PeerId>> quorum = ProtocolInvariants.<M>none()::isQuorum;
     private long startedAt;
+    private long committedMax;
 
     /** Creates the invariants, given the log of each replica that certainly survives a power failure. */
     public EngineInvariants(Function<PeerId, ? extends Log> durable) {
@@ -85,7 +85,7 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
 
     /** Returns the highest index that any replica has reported as committed. */
     public long committedTo() {
-        return Math.max(startedAt, committed.isEmpty() ? 0 : committed.lastKey());
+        return Math.max(startedAt, committedMax);
     }
 
     /** Returns the members of the group at a committed index. */
@@ -177,15 +177,17 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
     private void hasSnapshot(PeerId self, SnapshotMeta meta) {
         ObservedReplica observed = isTold(self);
         observed.snapshotIndex = Math.max(observed.snapshotIndex, meta.index());
-        check(
-                meta.index() <= committedTo(),
-                "agreement",
-                () -> observed + " has a snapshot of " + meta.index() + ", committed anywhere is " + committedTo());
-        check(
-                Optional.of(meta.membership()).equals(memberships.at(meta.index())),
-                "membership",
-                () -> observed + " has a snapshot with " + meta.membership() + " at " + meta.index() + ", known are "
-                        + memberships);
+        if (meta.index() > committedTo()) {
+            throw violated(
+                    "agreement",
+                    observed + " has a snapshot of " + meta.index() + ", committed anywhere is " + committedTo());
+        }
+        if (!Optional.of(meta.membership()).equals(memberships.at(meta.index()))) {
+            throw violated(
+                    "membership",
+                    observed + " has a snapshot with " + meta.membership() + " at " + meta.index() + ", known are "
+                            + memberships);
+        }
     }
 
     @Override
@@ -207,25 +209,24 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
         checkOrder(observed, progress, log);
         checkLeader(observed, progress);
         checkAnswers(observed, progress);
-        check(
-                memberships.isRight(self, progress, log),
-                "membership",
-                () -> observed + " uses " + progress.membership() + " of "
-                        + progress.membership().index() + ", committed are " + memberships);
+        if (!memberships.isRight(self, progress, log)) {
+            throw violated(
+                    "membership",
+                    observed + " uses " + progress.membership() + " of "
+                            + progress.membership().index() + ", committed are " + memberships);
+        }
         observed.membership = progress.membership();
         checkRest(observed, ready);
     }
 
     private void checkPoll(ObservedReplica observed, Ready<M> ready) {
         boolean writes = !ready.persist().isEmpty();
-        check(
-                ready.batch() == observed.batch + (writes ? 1 : 0),
-                "polls",
-                () -> observed + " numbers its batch " + ready.batch() + " after " + observed.batch);
-        check(
-                observed.hasInput || isSilent(ready),
-                "polls",
-                () -> observed + " had no input since the last poll, and returns " + ready);
+        if (ready.batch() != observed.batch + (writes ? 1 : 0)) {
+            throw violated("polls", observed + " numbers its batch " + ready.batch() + " after " + observed.batch);
+        }
+        if (!observed.hasInput && !isSilent(ready)) {
+            throw violated("polls", observed + " had no input since the last poll, and returns " + ready);
+        }
         observed.batch = ready.batch();
         observed.hasInput = false;
     }
@@ -238,23 +239,26 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
     }
 
     private void checkMonotony(ObservedReplica observed, Progress progress) {
-        check(
-                progress.epoch() >= Math.max(observed.epoch, observed.epochLed),
-                "monotony",
-                () -> observed + " falls to epoch " + progress.epoch() + " from " + observed.epoch + ", led in "
-                        + observed.epochLed);
-        check(
-                progress.commitIndex() >= observed.commit,
-                "monotony",
-                () -> observed + " falls to commit index " + progress.commitIndex() + " from " + observed.commit);
+        if (progress.epoch() < Math.max(observed.epoch, observed.epochLed)) {
+            throw violated(
+                    "monotony",
+                    observed + " falls to epoch " + progress.epoch() + " from " + observed.epoch + ", led in "
+                            + observed.epochLed);
+        }
+        if (progress.commitIndex() < observed.commit) {
+            throw violated(
+                    "monotony",
+                    observed + " falls to commit index " + progress.commitIndex() + " from " + observed.commit);
+        }
         observed.epoch = progress.epoch();
     }
 
     private void checkCommitted(ObservedReplica observed, Progress progress, LogView log) {
-        check(
-                log.floor().index() <= committedTo(),
-                "agreement",
-                () -> observed + " compacted to " + log.floor().index() + ", committed anywhere is " + committedTo());
+        if (log.floor().index() > committedTo()) {
+            throw violated(
+                    "agreement",
+                    observed + " compacted to " + log.floor().index() + ", committed anywhere is " + committedTo());
+        }
         long next = Math.max(observed.commit, log.floor().index()) + 1;
         if (next <= progress.commitIndex()) {
             for (Entry entry : log.entries(next, progress.commitIndex() + 1, Long.MAX_VALUE)) {
@@ -268,7 +272,9 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
     }
 
     private void checkNoHole(ObservedReplica observed, boolean isThere, long index) {
-        check(isThere, "no hole", () -> observed + " reports " + index + " committed, its log lacks it");
+        if (!isThere) {
+            throw violated("no hole", observed + " reports " + index + " committed, its log lacks it");
+        }
     }
 
     private void commits(ObservedReplica observed, Entry stored) {
@@ -278,10 +284,9 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
         memberships.committed(entry);
         Entry known = committed.get(entry.index());
         if (known != null) {
-            check(
-                    isSame(known, entry),
-                    "agreement",
-                    () -> observed + " reports " + entry + " committed, before it was " + known);
+            if (!isSame(known, entry)) {
+                throw violated("agreement", observed + " reports " + entry + " committed, before it was " + known);
+            }
             return;
         }
         if (entry.index() <= startedAt) {
@@ -293,15 +298,15 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
                 holders.add(voter);
             }
         }
-        check(
-                quorum.test(membership, holders),
-                "quorum",
-                () -> observed + " commits " + entry + " of " + membership + ", on disk it is on " + holders);
+        if (!quorum.test(membership, holders)) {
+            throw violated(
+                    "quorum", observed + " commits " + entry + " of " + membership + ", on disk it is on " + holders);
+        }
         committed.put(entry.index(), entry);
-        check(
-                tally.committed(entry),
-                "validity",
-                () -> observed + " commits " + entry + ", which was not proposed or was refused");
+        committedMax = Math.max(committedMax, entry.index());
+        if (!tally.committed(entry)) {
+            throw violated("validity", observed + " commits " + entry + ", which was not proposed or was refused");
+        }
     }
 
     /** Returns the entry that a witness has stored without commands. */
@@ -311,10 +316,9 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
                         .flatMap(peer -> durable.apply(peer).entries(omitted.index(), omitted.index() + 1, 1).stream())
                         .filter(entry -> entry.epoch() >= omitted.epoch() && entry.kind() != Entry.Kind.OMITTED)
                         .findFirst());
-        check(
-                full.isPresent() || omitted.index() <= startedAt,
-                "data",
-                () -> observed + " commits " + omitted + ", no disk has its commands");
+        if (full.isEmpty() && omitted.index() > startedAt) {
+            throw violated("data", observed + " commits " + omitted + ", no disk has its commands");
+        }
         return full.orElse(omitted);
     }
 
@@ -341,59 +345,67 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
 
     private void checkOrder(ObservedReplica observed, Progress progress, LogView log) {
         long floor = log.floor().index();
-        check(
-                floor <= observed.snapshotIndex
-                        && observed.snapshotIndex <= progress.commitIndex()
-                        && progress.commitIndex() <= log.lastIndex(),
-                "order",
-                () -> observed + ": compacted " + floor + ", snapshot " + observed.snapshotIndex + ", committed "
-                        + progress.commitIndex() + ", last " + log.lastIndex());
-        progress.fetch()
-                .ifPresent(fetch -> check(
-                        fetch.meta().index() <= committedTo(),
-                        "agreement",
-                        () -> observed + " wants " + fetch + ", committed anywhere is " + committedTo()));
+        if (floor > observed.snapshotIndex
+                || observed.snapshotIndex > progress.commitIndex()
+                || progress.commitIndex() > log.lastIndex()) {
+            throw violated(
+                    "order",
+                    observed + ": compacted " + floor + ", snapshot " + observed.snapshotIndex + ", committed "
+                            + progress.commitIndex() + ", last " + log.lastIndex());
+        }
+        Progress.Fetch fetch = progress.fetch().orElse(null);
+        if (fetch != null && fetch.meta().index() > committedTo()) {
+            throw violated("agreement", observed + " wants " + fetch + ", committed anywhere is " + committedTo());
+        }
     }
 
     private void checkLeader(ObservedReplica observed, Progress progress) {
         if (progress.role() == Role.LEADER) {
             observed.epochLed = progress.epoch();
             String leader = leaders.putIfAbsent(progress.epoch(), observed.name());
-            check(
-                    leader == null || leader.equals(observed.name()),
-                    "one leader",
-                    () -> observed.name() + " leads in epoch " + progress.epoch() + ", and so did " + leader);
+            if (leader != null && !leader.equals(observed.name())) {
+                throw violated(
+                        "one leader",
+                        observed.name() + " leads in epoch " + progress.epoch() + ", and so did " + leader);
+            }
         }
     }
 
     private void checkAnswers(ObservedReplica observed, Progress progress) {
         for (long id : progress.refused()) {
             var payload = observed.proposals.remove(id);
-            check(payload != null, "validity", () -> observed + " refuses " + id + ", which is not open");
-            check(
-                    payload == null || tally.refused(payload),
-                    "validity",
-                    () -> observed + " refuses " + id + ", which is committed: " + payload);
+            if (payload == null) {
+                throw violated("validity", observed + " refuses " + id + ", which is not open");
+            }
+            if (!tally.refused(payload)) {
+                throw violated("validity", observed + " refuses " + id + ", which is committed: " + payload);
+            }
         }
-        progress.readsRefused().forEach(observed.reads::remove);
+        for (long id : progress.readsRefused()) {
+            observed.reads.remove(id);
+        }
         for (Progress.ReadGrant grant : progress.reads()) {
             Long atLeast = observed.reads.remove(grant.readId());
-            check(atLeast != null, "reads", () -> observed + " grants " + grant + ", which is not open");
-            check(
-                    atLeast == null || (atLeast <= grant.atIndex() && grant.atIndex() <= committedTo()),
-                    "reads",
-                    () -> observed + " grants " + grant + "; committed when asked was " + atLeast + ", now "
-                            + committedTo());
+            if (atLeast == null) {
+                throw violated("reads", observed + " grants " + grant + ", which is not open");
+            }
+            if (grant.atIndex() < atLeast || grant.atIndex() > committedTo()) {
+                throw violated(
+                        "reads",
+                        observed + " grants " + grant + "; committed when asked was " + atLeast + ", now "
+                                + committedTo());
+            }
         }
     }
 
     private void checkRest(ObservedReplica observed, Ready<M> ready) {
         observed.idlePolls = isSilent(ready) && ready.wakeAtNanos() <= observed.now ? observed.idlePolls + 1 : 0;
-        check(
-                observed.idlePolls <= IDLE_POLLS_MAX,
-                "rest",
-                () -> observed + " asks at " + observed.now + " to be woken at " + ready.wakeAtNanos()
-                        + " over and over and does nothing");
+        if (observed.idlePolls > IDLE_POLLS_MAX) {
+            throw violated(
+                    "rest",
+                    observed + " asks at " + observed.now + " to be woken at " + ready.wakeAtNanos()
+                            + " over and over and does nothing");
+        }
     }
 
     private ObservedReplica observed(PeerId self) {
@@ -404,8 +416,8 @@ public final class EngineInvariants<M> implements EngineObserver<M> {
         return observed;
     }
 
-    private void check(boolean holds, String invariant, Supplier<String> seen) {
-        violations.check(holds, invariant, () -> seen.get() + System.lineSeparator() + describe());
+    private AssertionError violated(String invariant, String seen) {
+        return violations.record(invariant, seen + System.lineSeparator() + describe());
     }
 
     private String describe() {

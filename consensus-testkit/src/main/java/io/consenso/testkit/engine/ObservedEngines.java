@@ -11,6 +11,7 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class ObservedEngines<M> extends ForwardingFactory<M> {
     private final EngineObserver<M> ignoring = new EngineObserver<>() {};
     private final Predicate<PeerId> isUp;
     private final Map<PeerId, Map<M, Deque<PeerId>>> recipients = new TreeMap<>();
-    private final Map<PeerId, Engine<M>> newest = new TreeMap<>();
+    private final Map<PeerId, Engine<M>> newest = new HashMap<>();
 
     private ObservedEngines(EngineFactory<M> inner, EngineObserver<M> observer, Predicate<PeerId> isUp) {
         super(inner);

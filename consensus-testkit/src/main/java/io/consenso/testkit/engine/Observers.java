@@ -8,6 +8,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
 import io.consenso.spi.LogView;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,7 +25,11 @@ public final class Observers<M> implements EngineObserver<M> {
 
     /** Combines these observers. */
     public static <M> EngineObserver<M> of(List<? extends EngineObserver<M>> observers) {
-        return new Observers<>(List.copyOf(observers));
+        List<EngineObserver<M>> flat = new ArrayList<>();
+        for (EngineObserver<M> observer : observers) {
+            flat.addAll(observer instanceof Observers<M> several ? several.all : List.of(observer));
+        }
+        return new Observers<>(flat);
     }
 
     @Override

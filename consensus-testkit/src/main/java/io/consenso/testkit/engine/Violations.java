@@ -18,14 +18,18 @@ public final class Violations {
 
     /** Throws an {@link AssertionError} with the name of the invariant and what was observed, unless it holds. */
     public void check(boolean holds, String invariant, Supplier<String> seen) {
-        if (holds) {
-            return;
+        if (!holds) {
+            throw record(invariant, seen.get());
         }
-        AssertionError violation = new AssertionError(invariant + ": " + seen.get());
+    }
+
+    /** Keeps a violation and returns it for the caller to throw. Unlike {@link #check}, it costs nothing until then. */
+    AssertionError record(String invariant, String seen) {
+        AssertionError violation = new AssertionError(invariant + ": " + seen);
         if (first == null) {
             first = violation;
         }
-        throw violation;
+        return violation;
     }
 
     /** @deprecated Use {@link #check}. */
