@@ -9,7 +9,9 @@ import io.consenso.testkit.history.Operation.Moment;
 import io.consenso.testkit.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class History {
     private final LongSupplier nanos;
     private final List<Operation> operations = new ArrayList<>();
+    private final Map<Long, Operation> pending = new LinkedHashMap<>();
     private long nextPlace;
-    private int pending;
 
     /** Creates an empty history. The clock returns virtual nanoseconds for readers; it does not define the order. */
     public History(LongSupplier nanos) {
@@ -52,9 +54,10 @@ public final class History {
 
     private long invoke(long client, Kind kind, String key, Bytes asked) {
         long id = operations.size();
-        pending++;
-        operations.add(
-                new Operation(id, client, kind, key, asked, nextMoment(), Moment.NEVER, Outcome.PENDING, Bytes.EMPTY));
+        Operation operation =
+                new Operation(id, client, kind, key, asked, nextMoment(), Moment.NEVER, Outcome.PENDING, Bytes.EMPTY);
+        operations.add(operation);
+        pending.put(id, operation);
         return id;
     }
 
@@ -103,7 +106,7 @@ public final class History {
         if (operation.outcome() != Outcome.PENDING) {
             throw new IllegalStateException("operation " + id + " completes a second time: " + operation);
         }
-        pending--;
+        pending.remove(id);
         operations.set((int) id, operation.completed(nextMoment(), outcome, reply));
     }
 
@@ -118,11 +121,7 @@ public final class History {
 
     /** Returns the operations without a result, in the order of their invocation. */
     public List<Operation> open() {
-        return pending == 0
-                ? List.of()
-                : operations.stream()
-                        .filter(operation -> operation.outcome() == Outcome.PENDING)
-                        .toList();
+        return List.copyOf(pending.values());
     }
 
     /** Returns the number of operations. */
