@@ -1,0 +1,77 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import java.util.List;
+import java.util.Set;
+
+/** Decides whether the README promises that the group serves. */
+final class Availability {
+    private final Group group;
+    private final Case explored;
+
+    Availability(Group group, Case explored) {
+        this.group = group;
+        this.explored = explored;
+    }
+
+    /**
+     * Returns whether some replicas that run, can write and reach each other without loss contain a majority of every
+     * set of voters that may decide. Only voters that have kept their disks count.
+     */
+    boolean isPromised(List<Condition> holding) {
+        Nodes working = explored.subject()
+                .script()
+                .nodes()
+                .without(Injector.hit(holding, Condition.Kind.DOWN))
+                .without(Injector.hit(holding, Condition.Kind.HANG));
+        List<Membership> inPlay = group.history().events().inPlay();
+        return working.subsets().stream()
+                .filter(nodes -> isConnected(nodes, holding))
+                .anyMatch(nodes -> inPlay.stream().allMatch(members -> decides(nodes, members)));
+    }
+
+    /** Returns the replicas that must serve when everything is repaired. */
+    List<PeerId> servers() {
+        Membership members = group.history().events().committed();
+        return members.voters().stream()
+                .filter(peer -> !members.isWitness(peer) && group.hasKeptDisk(peer, members))
+                .toList();
+    }
+
+    private static boolean isConnected(Nodes nodes, List<Condition> holding) {
+        return holding.stream()
+                .filter(condition -> condition.kind().isOfLinks())
+                .noneMatch(condition -> (condition.nodes().bits() & nodes.bits()) != 0
+                        && (condition.others().bits() & nodes.bits()) != 0);
+    }
+
+    private boolean decides(Nodes nodes, Membership members) {
+        return isQuorum(nodes, members.voters(), members)
+                && members.change()
+                        .filter(Membership.Change::isDecided)
+                        .map(change -> isQuorum(nodes, change.voters(), members))
+                        .orElse(true);
+    }
+
+    private boolean isQuorum(Nodes nodes, Set<PeerId> voters, Membership members) {
+        List<PeerId> missing = voters.stream()
+                .filter(peer -> !nodes.contains(peer) || !group.hasKeptDisk(peer, members) || !hasJoined(peer, nodes))
+                .toList();
+        // With a witness, one disk may hold the only copy of a command, but only after an earlier fault.
+        boolean mayLackData = voters.stream().anyMatch(members::isWitness)
+                && explored.faults().size() > 1
+                && !missing.stream().allMatch(members::isWitness);
+        return 2 * missing.size() < voters.size() && !mayLackData;
+    }
+
+    /** A founder takes part only after it has reached all other founders. */
+    private boolean hasJoined(PeerId peer, Nodes reachable) {
+        History history = group.history();
+        return !history.founders().contains(peer)
+                || history.events().progress(peer).isPresent()
+                || history.founders().without(reachable).isEmpty();
+    }
+}

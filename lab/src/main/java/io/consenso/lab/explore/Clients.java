@@ -1,0 +1,164 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Writes and reads on every replica, whether it is a member or not, and gives the answers to the ledger. */
+final class Clients {
+    /** Commands that are acknowledged within this time share the reads that follow them. */
+    private static final Duration READ_DELAY = Duration.ofMillis(2);
+
+    private final Group group;
+    private final boolean hasLeases;
+    private final Consumer<Violation> violations;
+    private final Runnable onWritten;
+    private final Map<PeerId, User> users = new LinkedHashMap<>();
+    private long requests;
+    private long mark;
+    private boolean isReadDue;
+
+    /** The requests on one replica, or through the remote client. */
+    private final class User {
+        final PeerId peer;
+        int writes;
+
+        long lastWritten;
+        long lastRead;
+        int history = -1;
+
+        User(PeerId peer) {
+            this.peer = peer;
+        }
+
+        boolean isRemote() {
+            return peer.equals(RemoteProcess.ID);
+        }
+
+        /** Returns the history that must answer. The remote client stays with the first one that has answered. */
+        History expected() {
+            return isRemote() ? group.history(Math.max(0, history)) : group.history(peer);
+        }
+
+        void write() {
+            long command = ++requests;
+            History asked = expected();
+            long seen = asked.ledger().seen();
+            Bytes payload = Bytes.ofLong(command);
+            writes++;
+            var unused = (isRemote()
+                            ? group.remote().call(client -> client.propose(payload))
+                            : group.cluster().propose(peer, payload))
+                    .whenComplete((bytes, failure) -> {
+                        writes--;
+                        if (failure == null && isOf(asked, bytes)) {
+                            asked.ledger().written(peer, command, seen, position(bytes));
+                            lastWritten = Math.max(lastWritten, command);
+                            acknowledged(command);
+                        } else if (failure instanceof ConsensusException refusal && !refusal.mayBeApplied()) {
+                            asked.ledger().refused(command);
+                        }
+                    });
+        }
+
+        void read(ReadMode mode) {
+            long request = ++requests;
+            History asked = expected();
+            long seen = asked.ledger().seen();
+
+            var unused = (isRemote()
+                            ? group.remote().call(client -> client.query(Bytes.EMPTY, mode))
+                            : group.cluster().query(peer, Bytes.EMPTY, mode))
+                    .whenComplete((bytes, failure) -> {
+                        if (failure == null && isOf(asked, bytes)) {
+                            String name = mode.trustsLease() ? "lease" : "linearizable";
+                            asked.ledger().read(peer, name, seen, position(bytes));
+                            lastRead = Math.max(lastRead, request);
+                        }
+                    });
+        }
+
+        private boolean isOf(History asked, Bytes reply) {
+            int answered = LedgerMachine.Reply.of(reply).history();
+            if (isRemote() && history >= 0 && history != answered) {
+                violations.accept(
+                        new Violation(Violation.Promise.ONE_HISTORY, "the remote client has answers of two histories"));
+            }
+            history = answered;
+            return answered == asked.number();
+        }
+
+        boolean isServed() {
+            return lastWritten > mark && lastRead > mark;
+        }
+    }
+
+    /** @param onWritten called when a command is acknowledged that was submitted after the last {@link #mark} */
+    Clients(Group group, Subject subject, Consumer<Violation> violations, Runnable onWritten) {
+        this.group = group;
+        this.hasLeases = subject.hasLeases();
+        this.violations = violations;
+        this.onWritten = onWritten;
+        Script script = subject.script();
+        script.nodes().without(script.witnesses()).peers().forEach(peer -> users.put(peer, new User(peer)));
+        if (script.has(Step.BackUp.class)) {
+            users.put(RemoteProcess.ID, new User(RemoteProcess.ID));
+        }
+    }
+
+    private static long position(Bytes reply) {
+        return LedgerMachine.Reply.of(reply).position();
+    }
+
+    /** Writes on each replica on which no command waits. A further one would only queue behind it. */
+    void writeEverywhere() {
+        for (User user : users.values()) {
+            if (user.writes == 0) {
+                user.write();
+            }
+        }
+    }
+
+    void readEverywhere() {
+        users.values().forEach(this::read);
+    }
+
+    private void read(User user) {
+        user.read(ReadMode.LINEARIZABLE);
+        if (hasLeases) {
+            user.read(ReadMode.LEASE);
+        }
+    }
+
+    /** Only a read that begins after a command can miss it. */
+    private void acknowledged(long command) {
+        if (!isReadDue) {
+            isReadDue = true;
+            group.simulation().after(READ_DELAY, () -> {
+                isReadDue = false;
+                readEverywhere();
+            });
+        }
+        if (command > mark) {
+            onWritten.run();
+        }
+    }
+
+    /** Lets only later requests count for {@link #isServedBy}. */
+    void mark() {
+        mark = requests;
+    }
+
+    /** Returns whether this replica has answered a command and a query that began after the last {@link #mark}. */
+    boolean isServedBy(PeerId peer) {
+        User user = users.get(peer);
+        return user != null && user.isServed();
+    }
+}

@@ -1,0 +1,248 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.Backup;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
+import io.consenso.spi.Storage;
+import io.consenso.testkit.simulation.DiskOptions;
+import io.consenso.testkit.simulation.ForwardingStorage;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trace.Trace;
+import io.consenso.testkit.trace.TracedEngine;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The simulated replicas of a case, with their power, disks and builds. */
+final class Group {
+    static final String NAME = "default";
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration SLEEP_AFTER = Duration.ofMillis(500);
+
+    /** A write that takes no time needs no switch between threads. Slow disks are a fault of their own. */
+    private static final DiskOptions INSTANT =
+            DiskOptions.ssd().withSync(Duration.ZERO, Duration.ZERO).withBytesPerSecond(Long.MAX_VALUE);
+
+    private final Script script;
+    private final SimulatedCluster<LedgerMachine> cluster;
+    private final Consumer<String> events;
+    private final Consumer<Violation> violations;
+    private final List<History> histories = new ArrayList<>();
+    private final Map<PeerId, Long> storageIds = new HashMap<>();
+    private final Map<PeerId, CompletableFuture<Boolean>> hanging = new TreeMap<>();
+    private Nodes down = Nodes.NONE;
+    private Nodes emptied = Nodes.NONE;
+    private Nodes upgraded = Nodes.NONE;
+    private Nodes restored = Nodes.NONE;
+    private byte[] backup = {};
+    private @Nullable RemoteProcess remote;
+
+    Group(Simulation simulation, Subject subject, Consumer<String> events, Consumer<Violation> violations) {
+        this.script = subject.script();
+        this.events = events;
+        this.violations = violations;
+        beginHistory(script.founders());
+        Trace trace = simulation.trace();
+        EngineFactory<?> engine = trace.isRecording() ? TracedEngine.of(subject.engine(), trace) : subject.engine();
+        cluster = SimulatedCluster.ofEach(simulation, engine, script.nodes().size(), this::machine)
+                .engine(peer -> history(peer).events().watch(engine))
+                .voters(peer -> history(peer).founders().peers())
+                .joining(script.nodes().without(script.founders()).peers())
+                .witnesses(script.witnesses().peers().toArray(PeerId[]::new))
+                .options(this::options)
+                .storage(this::storage);
+        if (trace.isRecording()) {
+            cluster.listener(trace::listener);
+        }
+        cluster.nodes().forEach(node -> node.disk().options(INSTANT));
+    }
+
+    private void beginHistory(Nodes founders) {
+        Membership members = Membership.of(
+                founders.peers(),
+                script.witnesses().peers().stream().filter(founders::contains).toList());
+        histories.add(
+                new History(histories.size(), founders, new Ledger(violations), new ProtocolEvents(members, events)));
+    }
+
+    private LedgerMachine machine(PeerId peer) {
+        return new LedgerMachine(peer, history(peer));
+    }
+
+    private ReplicaOptions options(PeerId peer) {
+        ReplicaOptions.Builder options = ReplicaOptions.builder()
+                .requestTimeout(REQUEST_TIMEOUT)
+                .trailingEntries(0)
+                .servesClients(script.has(Step.BackUp.class));
+        if (script.has(Step.Idle.class)) {
+            options.sleepAfter(SLEEP_AFTER);
+        }
+        if (upgraded.contains(peer)) {
+            options.version(2).compressSnapshots(true);
+        } else if (script.has(Step.Upgrade.class)) {
+            options.libraryVersion(1);
+        }
+        return options.build();
+    }
+
+    private Storage storage(SimulatedNode node, Storage simulated) {
+        PeerId peer = node.peer();
+        Host host = node.host();
+        storageIds.put(peer, simulated.storageId());
+        if (restored.contains(peer) && simulated.snapshots(NAME).latest().isEmpty()) {
+            try {
+                Backup.restore(new ByteArrayInputStream(backup), simulated, NAME, peer);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return new ForwardingStorage(simulated) {
+            @Override
+            public void write(List<GroupBatch> batches) throws IOException {
+                CompletableFuture<Boolean> end = hanging.get(peer);
+                if (end != null) {
+                    host.await(end, Duration.ofDays(1).toNanos());
+                }
+                super.write(batches);
+            }
+        };
+    }
+
+    SimulatedCluster<LedgerMachine> cluster() {
+        return cluster;
+    }
+
+    Simulation simulation() {
+        return cluster.simulation();
+    }
+
+    RemoteProcess remote() {
+        if (remote == null) {
+            remote = new RemoteProcess(simulation());
+        }
+        return remote;
+    }
+
+    /** Returns the history that the script works on. */
+    History history() {
+        return histories.get(histories.size() - 1);
+    }
+
+    History history(int number) {
+        return histories.get(number);
+    }
+
+    /** Returns the history of a replica. Replicas that join belong to the last one. */
+    History history(PeerId peer) {
+        return script.founders().without(restored).contains(peer) ? histories.get(0) : history();
+    }
+
+    /** Returns the running replica of the last history that leads with the highest epoch. */
+    Optional<PeerId> leader() {
+        return cluster.peers().stream()
+                .filter(peer -> history().events().progress(peer).isPresent())
+                .filter(peer -> cluster.replica(peer).isPresent())
+                .filter(peer -> cluster.status(peer).role() == Role.LEADER)
+                .max(Comparator.comparingLong(peer -> cluster.status(peer).epoch()));
+    }
+
+    /** Returns whether a member has the disk with which this membership contains it. */
+    boolean hasKeptDisk(PeerId peer, Membership members) {
+        long listed = members.member(peer).storageId();
+        return listed == 0 ? !emptied.contains(peer) : Objects.equals(storageIds.get(peer), listed);
+    }
+
+    /** Fails the power of these replicas, and starts all others that are down. */
+    void keepDown(Nodes nodes) {
+        down = nodes;
+        nodes.peers().forEach(cluster::crash);
+        cluster.peers().forEach(this::startUnlessDown);
+    }
+
+    /** Lets the disks of these replicas hang, and no others. */
+    void hang(Nodes nodes) {
+        for (PeerId peer : cluster.peers()) {
+            if (nodes.contains(peer)) {
+                hanging.putIfAbsent(peer, new CompletableFuture<>());
+            } else {
+                Optional.ofNullable(hanging.remove(peer)).ifPresent(end -> end.complete(true));
+            }
+        }
+    }
+
+    void restart(PeerId peer) {
+        cluster.crash(peer);
+        startUnlessDown(peer);
+    }
+
+    void empty(PeerId peer) {
+        cluster.crash(peer);
+        cluster.node(peer).disk().wipe();
+        storageIds.remove(peer);
+        emptied = emptied.with(Nodes.of(peer));
+        startUnlessDown(peer);
+    }
+
+    /** Restarts a replica with the newer build, unless it has that build. */
+    void upgrade(PeerId peer) {
+        if (!upgraded.contains(peer)) {
+            upgraded = upgraded.with(Nodes.of(peer));
+            cluster.node(peer).kill();
+            startUnlessDown(peer);
+        }
+    }
+
+    void keepBackup(byte[] file) {
+        backup = file;
+    }
+
+    /** Replaces the disk of a replica by the backup, and starts it as the only founder of a new history. */
+    void restore(PeerId peer) {
+        empty(peer);
+        emptied = emptied.without(Nodes.of(peer));
+        restored = Nodes.of(peer);
+        beginHistory(restored);
+        // The replicas that wait to be added get state machines of the new history.
+        script.nodes().without(script.founders()).peers().forEach(this::restart);
+    }
+
+    private void startUnlessDown(PeerId peer) {
+        if (!down.contains(peer) && !cluster.node(peer).isUp()) {
+            cluster.restart(peer);
+        }
+    }
+
+    /** Returns the state of each replica, in short. */
+    String describe() {
+        return cluster.peers().stream()
+                .map(peer -> peer + " "
+                        + cluster.replica(peer)
+                                .map(Replica::status)
+                                .map(status -> status.role() + " epoch " + status.epoch() + " commit "
+                                        + status.commitIndex() + " " + status.membership())
+                                .orElse("down"))
+                .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,86 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import io.consenso.PeerId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The one order of the commands of a history, as its replicas have applied them. A command is a unique number, and the
+ * state is the number of commands. So every check of an answer takes constant time.
+ */
+final class Ledger {
+    private final Consumer<Violation> violations;
+    private final Map<Long, Long> commandAt = new HashMap<>();
+    private final Map<Long, Long> positionOf = new HashMap<>();
+    private final Set<Long> refused = new HashSet<>();
+    private long seen;
+
+    Ledger(Consumer<Violation> violations) {
+        this.violations = violations;
+    }
+
+    /** Returns the highest position that a client has seen. Requests that begin now must not see less. */
+    long seen() {
+        return seen;
+    }
+
+    /** Checks a command that a replica has applied, or that is the last one in a snapshot that it has restored. */
+    void applied(PeerId peer, long position, long command) {
+        long known = commandAt.computeIfAbsent(position, first -> command);
+        long first = positionOf.computeIfAbsent(command, once -> position);
+        if (known != command) {
+            violate(
+                    Violation.Promise.DURABILITY,
+                    peer + " has command " + command + " at position " + position + ", another replica had " + known);
+        } else if (first != position) {
+            violate(
+                    Violation.Promise.EXACTLY_ONCE,
+                    peer + " has command " + command + " at the positions " + first + " and " + position);
+        }
+        checkRefusal(command);
+    }
+
+    /** Checks the reply to a command. {@code seenBefore} is {@link #seen} at the time of the call. */
+    void written(PeerId peer, long command, long seenBefore, long position) {
+        if (position <= seenBefore || !Objects.equals(commandAt.get(position), command)) {
+            violate(
+                    Violation.Promise.LINEARIZABILITY,
+                    "command " + command + " on " + peer + " got position " + position + " after a client had seen "
+                            + seenBefore);
+        }
+        seen = Math.max(seen, position);
+    }
+
+    /** Checks the reply to a query. */
+    void read(PeerId peer, String mode, long seenBefore, long position) {
+        if (position < seenBefore) {
+            violate(
+                    Violation.Promise.LINEARIZABILITY,
+                    "a " + mode + " read on " + peer + " saw " + position + " commands after a client had seen "
+                            + seenBefore);
+        }
+        seen = Math.max(seen, position);
+    }
+
+    /** Records that a command has failed with an error that says that it is never applied. */
+    void refused(long command) {
+        refused.add(command);
+        checkRefusal(command);
+    }
+
+    private void checkRefusal(long command) {
+        if (refused.contains(command) && positionOf.containsKey(command)) {
+            violate(Violation.Promise.EXACTLY_ONCE, "command " + command + " was refused, but is applied");
+        }
+    }
+
+    private void violate(Violation.Promise promise, String details) {
+        violations.accept(new Violation(promise, details));
+    }
+}

@@ -1,0 +1,82 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import java.util.List;
+
+/**
+ * What an operator does with a group. Unless the script forms the group, n1 leads when it begins.
+ *
+ * @param nodes all nodes; those that are not founders wait until they are added
+ * @param alike the sets of nodes that the script does not tell apart
+ */
+record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<Nodes> alike, List<Step> steps) {
+    private static final Nodes THREE = Nodes.first(3);
+
+    static final List<Script> ALL = List.of(
+            of("form", 3, 3, new Step.Form()).alike(THREE),
+            of("grow-1-3", 3, 1, new Step.Compact(), change(Nodes.of(2, 3), Nodes.NONE))
+                    .alike(Nodes.of(2, 3)),
+            of("grow-3-5", 5, 3, change(Nodes.of(4, 5), Nodes.NONE)).alike(Nodes.of(2, 3), Nodes.of(4, 5)),
+            of("shrink-5-3", 5, 5, change(Nodes.NONE, Nodes.of(1, 2))).alike(Nodes.of(3, 4, 5)),
+            of("shrink-3-1", 3, 3, change(Nodes.NONE, Nodes.of(2, 3))).alike(Nodes.of(2, 3)),
+            of("replace-follower", 4, 3, change(Nodes.of(4), Nodes.of(3))),
+            of("replace-leader", 4, 3, change(Nodes.of(4), Nodes.of(1))).alike(Nodes.of(2, 3)),
+            of("replace-all", 6, 3, change(Nodes.of(4, 5, 6), THREE)).alike(Nodes.of(2, 3), Nodes.of(4, 5, 6)),
+            of("replace-disk", 3, 3, new Step.LoseDisk(Nodes.peer(3)), new Step.ReplaceDisk(Nodes.peer(3))),
+            of("hand-over", 3, 3, new Step.HandOver(Nodes.peer(2))),
+            of("add-witness", 3, 2, change(Nodes.of(3), Nodes.NONE)).witness(3),
+            of("remove-witness", 4, 3, change(Nodes.of(4), Nodes.of(3))).witness(3),
+            of("sleep", 3, 3, new Step.Idle()).alike(Nodes.of(2, 3)),
+            of("raise-version", 3, 3, upgrade(2), upgrade(3), upgrade(1), new Step.AwaitVersion(), new Step.Compact()),
+            of("restore", 4, 3, new Step.BackUp(), new Step.Restore(Nodes.peer(3)), change(Nodes.of(4), Nodes.NONE)));
+
+    /** Throws {@link IllegalArgumentException}, which lists the valid names. */
+    static Script named(String name) {
+        return ALL.stream()
+                .filter(script -> script.name.equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is not one of the scripts "
+                        + ALL.stream().map(Script::name).toList()));
+    }
+
+    private static Script of(String name, int nodes, int founders, Step... steps) {
+        return new Script(name, Nodes.first(nodes), Nodes.first(founders), Nodes.NONE, List.of(), List.of(steps));
+    }
+
+    private static Step change(Nodes added, Nodes removed) {
+        return new Step.Change(added, removed);
+    }
+
+    private static Step upgrade(int number) {
+        return new Step.Upgrade(Nodes.peer(number));
+    }
+
+    private Script alike(Nodes... sets) {
+        return new Script(name, nodes, founders, witnesses, List.of(sets), steps);
+    }
+
+    private Script witness(int number) {
+        return new Script(name, nodes, founders, Nodes.of(number), alike, steps);
+    }
+
+    boolean has(Class<? extends Step> kind) {
+        return steps.stream().anyMatch(kind::isInstance);
+    }
+
+    /**
+     * Returns whether these empty disks include all founders of a group. Founders that all start empty cannot know of
+     * the earlier group, so they form a new one.
+     */
+    boolean isFormedAgainBy(Nodes emptied) {
+        Nodes lost = emptied;
+        for (Step step : steps) {
+            if (step instanceof Step.Restore restore && emptied.contains(restore.peer())) {
+                return true;
+            } else if (step instanceof Step.LoseDisk loss) {
+                lost = lost.with(Nodes.of(loss.peer()));
+            }
+        }
+        return founders.without(lost).isEmpty();
+    }
+}

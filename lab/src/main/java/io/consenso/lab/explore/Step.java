@@ -1,0 +1,161 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import io.consenso.Bytes;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.Status;
+import io.consenso.runtime.Replica;
+import java.io.ByteArrayOutputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** One action of a script. The {@link Operator} repeats it until it succeeds. */
+interface Step {
+    /** Makes one attempt. The future completes with whether the step is done, or fails. */
+    CompletableFuture<Boolean> attempt(Group group);
+
+    private static CompletableFuture<Boolean> done(boolean isDone) {
+        return CompletableFuture.completedFuture(isDone);
+    }
+
+    private static CompletableFuture<Boolean> onLeader(
+            Group group, Function<Replica, CompletableFuture<Boolean>> action) {
+        return group.leader()
+                .map(leader -> group.cluster().call(leader, action))
+                .orElseGet(() -> done(false));
+    }
+
+    /** Runs the action on the leader when no change of the members is in progress. */
+    private static CompletableFuture<Boolean> whenSettled(
+            Group group, BiFunction<Replica, Membership, CompletableFuture<Boolean>> action) {
+        return onLeader(group, replica -> {
+            Status status = replica.status();
+            Membership now = status.membership();
+            return now.change().isEmpty() && now.index() <= status.commitIndex()
+                    ? action.apply(replica, now)
+                    : done(false);
+        });
+    }
+
+    /** Waits until the founders, which have just started, have a leader. */
+    record Form() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return onLeader(group, replica -> done(true));
+        }
+    }
+
+    /** Adds and removes voters in one call. */
+    record Change(Nodes added, Nodes removed) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return whenSettled(group, (replica, now) -> {
+                Membership wanted = now;
+                for (PeerId peer : added.peers()) {
+                    wanted =
+                            group.cluster().isWitness(peer) ? wanted.withWitness(peer, "") : wanted.withVoter(peer, "");
+                }
+                for (PeerId peer : removed.peers()) {
+                    wanted = wanted.without(peer);
+                }
+                return wanted.voters().equals(now.voters())
+                        ? done(true)
+                        : replica.changeMembership(wanted).thenApply(changed -> true);
+            });
+        }
+    }
+
+    /** Lets the leader take a snapshot, so that a replica without the log must fetch it. */
+    record Compact() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return onLeader(group, replica -> replica.checkpoint().thenApply(snapshot -> true));
+        }
+    }
+
+    record HandOver(PeerId to) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return onLeader(group, replica -> replica.transferLeadership(to).thenApply(nothing -> true));
+        }
+    }
+
+    record LoseDisk(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.empty(peer);
+            return done(true);
+        }
+    }
+
+    /** Follows "Replace a lost disk" in docs/operating.md. */
+    record ReplaceDisk(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return whenSettled(group, (replica, now) -> {
+                if (!now.contains(peer)) {
+                    return replica.changeMembership(now.withVoter(peer, "")).thenApply(changed -> true);
+                }
+                return group.hasKeptDisk(peer, now)
+                        ? done(true)
+                        : replica.replaceStorage(peer).thenApply(changed -> true);
+            });
+        }
+    }
+
+    /** Leaves the group alone for longer than it needs to fall asleep. The clients of the next phase wake it. */
+    record Idle() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            CompletableFuture<Boolean> idled = new CompletableFuture<>();
+            group.simulation().after(Group.SLEEP_AFTER.multipliedBy(4), () -> idled.complete(true));
+            return idled;
+        }
+    }
+
+    /** Restarts a replica with newer versions of the application and the library, and waits until it follows. */
+    record Upgrade(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.upgrade(peer);
+            return group.cluster()
+                    .query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE)
+                    .thenApply(answer -> true);
+        }
+    }
+
+    /** Waits until the group has the newer versions. */
+    record AwaitVersion() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return onLeader(group, replica -> {
+                var version = replica.status().version();
+                return done(version.application() > 1 && version.library() > 1);
+            });
+        }
+    }
+
+    record BackUp() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            ByteArrayOutputStream file = new ByteArrayOutputStream();
+            return group.remote().call(client -> client.admin().backup(file)).thenApply(header -> {
+                group.keepBackup(file.toByteArray());
+                return true;
+            });
+        }
+    }
+
+    /** Restores the backup under the name of a member, while the other members and their clients keep running. */
+    record Restore(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.restore(peer);
+            return done(true);
+        }
+    }
+}
