@@ -26,8 +26,6 @@ import io.consenso.engine.Ready;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a leader that only n1 and n2 have elected. It then learns that n1, n4 and n5 decide from slot 5 on. Its
@@ -69,9 +67,17 @@ class LeaderAuthorityTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aReadWaitsForThePromisesOfTheNewVotersAndForTheirVotes(boolean hasLeases) {
+    @Test
+    void aReadWaitsForThePromisesOfTheNewVotersAndForTheirVotes() {
+        assertThatAReadWaitsForTheNewVoters(false);
+    }
+
+    @Test
+    void aLeaseGrantsNoReadWithoutThePromisesOfTheNewVoters() {
+        assertThatAReadWaitsForTheNewVoters(true);
+    }
+
+    private void assertThatAReadWaitsForTheNewVoters(boolean hasLeases) {
         completeTheSlotsOfTheOldVoters(hasLeases);
         run();
         harness.engine().readByLease(1);

@@ -384,4 +384,21 @@ class MembershipScenarioTest {
         cluster.run(T);
         assertThat(cluster.n(2).role()).isEqualTo(Role.LEARNER);
     }
+
+    @Test
+    void anOldVoterThatMissesTheLastStepLearnsItAndStopsItsElections() {
+        EngineCluster<Message> cluster = led(3, 4);
+        request(cluster, 4, 5, 6);
+        runTo(cluster, Stage.DECIDED, 4);
+        cluster.isolate(List.of(cluster.n(4), cluster.n(5), cluster.n(6)));
+        cluster.run(T / 2);
+        cluster.heal();
+        cluster.isolate(cluster.n(3));
+        assertChanged(cluster, 4, 5, 6);
+        assertThat(cluster.n(3).role()).isEqualTo(Role.CANDIDATE);
+        cluster.heal();
+        cluster.run(2 * T);
+        assertThat(cluster.n(3).role()).isEqualTo(Role.LEARNER);
+        assertThat(cluster.n(3).wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
 }

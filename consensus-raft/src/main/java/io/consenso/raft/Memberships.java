@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
-import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.InvariantViolation;
@@ -23,7 +22,7 @@ final class Memberships {
     private final PeerId self;
     private final Predicate<Membership> isMember;
     private final NavigableMap<Long, Membership> byIndex = new TreeMap<>();
-    /** The committed members that another replica has reported. This log may lack the entry that set them. */
+    /** The committed members that another replica has reported. This log may lack the entry that set them, or its commit. */
     private Optional<Membership> reported = Optional.empty();
 
     private Membership newest;
@@ -85,22 +84,22 @@ final class Memberships {
     }
 
     /**
-     * Returns the members after a committed change that has removed the peer, if the peer cannot know it because its log
-     * ends before the entry of the change. Returns empty if the peer is being added again.
+     * Returns the members after a committed change that has removed the peer. Returns empty if this log adds the peer
+     * again.
      */
-    Optional<Membership> removalOf(PeerId peer, LogPosition last) {
-        Membership committed = byIndex.firstEntry().getValue();
-        boolean isRemoved = last.index() < committed.index() && !everyone().contains(peer);
-        return isRemoved ? Optional.of(committed) : Optional.empty();
+    Optional<Membership> removalOf(PeerId peer) {
+        return everyone().contains(peer)
+                ? Optional.empty()
+                : Optional.of(byIndex.firstEntry().getValue());
     }
 
     /**
-     * Uses members that are committed and do not contain this replica, until its log contains the entry that set them.
-     * Without that entry, this replica cannot win an election, so it starts none. This is also true if it was added again
-     * in the meantime.
+     * Uses members that are committed and do not contain this replica, until its own log shows them to be committed
+     * or contains later ones. Meanwhile it starts no election. If it was added again, it lacks the entry that says so and
+     * cannot win one.
      */
     void removedBy(Membership committed) {
-        if (committed.index() > newest.index() && !isMember.test(committed)) {
+        if (committed.index() >= newest.index() && !isMember.test(committed)) {
             reported = Optional.of(committed);
             update();
         }
@@ -148,7 +147,7 @@ final class Memberships {
 
     private void update() {
         Membership inLog = byIndex.lastEntry().getValue();
-        reported = reported.filter(members -> members.index() > inLog.index());
+        reported = reported.filter(members -> members.index() >= inLog.index() && members.index() > byIndex.firstKey());
         Membership last = reported.orElse(inLog);
         if (!last.equals(newest)) {
             newest = last;

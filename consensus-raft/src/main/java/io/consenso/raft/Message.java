@@ -195,7 +195,7 @@ sealed interface Message {
 
     /**
      * Tells the receiver that a committed change has removed it. It is sent in answer to a pre-vote request of a replica
-     * whose log lacks this change, and is valid in every term.
+     * that does not know that this change is committed, and is valid in every term.
      *
      * @param members the members after the change
      */

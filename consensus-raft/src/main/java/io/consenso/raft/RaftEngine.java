@@ -68,8 +68,9 @@ final class RaftEngine implements Engine<Message> {
             onRemoved(removed);
             return;
         }
-        if (message instanceof Message.RequestPreVote request) {
-            Optional<Membership> removal = node.memberships().removalOf(from, request.last());
+        // A candidate with a newer log may have been added by entries that this replica lacks.
+        if (message instanceof Message.RequestPreVote request && !node.log().isOlderThan(request.last())) {
+            Optional<Membership> removal = node.memberships().removalOf(from);
             if (removal.isPresent()) {
                 node.send(from, new Message.Removed(node.term(), removal.get()));
                 return;
@@ -96,7 +97,7 @@ final class RaftEngine implements Engine<Message> {
         dispatch(from, message);
     }
 
-    /** Stops the election of a replica that was down when it was removed. */
+    /** Stops the election of a replica that does not know that its removal is committed. */
     private void onRemoved(Message.Removed removed) {
         node.memberships().removedBy(removed.members());
         if (role instanceof Candidate && !node.memberships().mayCampaign()) {

@@ -64,6 +64,12 @@ final class RaftLog {
         return new LogPosition(lastIndex, lastTerm);
     }
 
+    /** Returns whether a log that ends at this position is more up to date than this one (3.6.1). */
+    boolean isOlderThan(LogPosition theirs) {
+        LogPosition ours = last();
+        return theirs.epoch() > ours.epoch() || (theirs.epoch() == ours.epoch() && theirs.index() > ours.index());
+    }
+
     /** Returns the index up to which the log is durable, either as entries or in a snapshot. */
     long durableIndex() {
         return durableIndex;

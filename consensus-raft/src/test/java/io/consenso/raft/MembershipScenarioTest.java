@@ -10,7 +10,6 @@ import static io.consenso.raft.EngineHarness.THREE;
 import static io.consenso.raft.EngineHarness.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -200,17 +199,27 @@ class MembershipScenarioTest {
         assertThat(cluster.n(3).wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
 
+    /** Its log has the entry that removes it, but after a restart it does not know that the entry is committed. */
+    @Test
+    void r14_aRemovedServerThatRestartsIsToldAgain() {
+        EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
+        change(cluster, now -> now.without(N3));
+        cluster.run(2 * T);
+        cluster.n(3).crash(0);
+        cluster.n(3).start();
+        cluster.run(3 * T);
+        assertThat(cluster.n(3).role()).isEqualTo(Role.LEARNER);
+        assertThat(cluster.n(3).wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
     @Test
     void r14_onlyACommittedRemovalIsReported() {
         Membership founders = Membership.of(List.of(N1, N2, N3));
         Memberships memberships = new Memberships(N1, members -> true, founders);
         memberships.appended(entry(founders, without3(founders, 4)));
-        assertThat(memberships.removalOf(N3, LogPosition.ZERO)).isEmpty();
+        assertThat(memberships.removalOf(N3)).isEmpty();
         memberships.committedTo(4);
-        assertThat(memberships.removalOf(N3, LogPosition.ZERO)).contains(without3(founders, 4));
-        assertThat(memberships.removalOf(N3, new LogPosition(4, 1)))
-                .as("knows it")
-                .isEmpty();
+        assertThat(memberships.removalOf(N3)).contains(without3(founders, 4));
     }
 
     @Test

@@ -821,8 +821,8 @@ final class PaxosMutants {
                         "resigns-without-a-quorum",
                         "A leader that stops hands over only if the others can elect a successor.",
                         "HandOver",
-                        "if (node.quorums().isQ1(electorate)) {",
-                        "if (!electorate.isEmpty()) {",
+                        "if (canOthersElect()) {",
+                        "{",
                         "PaxosEngineContractTest#aVoterThatDoesNotAnswerIsNoSuccessor"));
     }
 }
