@@ -85,11 +85,11 @@ public interface Engine<M> {
     void disconnected(PeerId peer);
 
     /**
-     * Reports that committed entries wait for the disk of this leader, so other replicas can still write. Called
+     * Reports that the disk of this leader completes no write, while other replicas commit entries without it. Called
      * repeatedly as long as this is true. A leader whose disk hangs for as long as an election takes should hand over,
      * without a write of its own. By default, ignored.
      *
-     * @param nanos how long the disk has not completed a write
+     * @param nanos how long this has been so
      */
     default void blockedByDisk(long nanos) {}
 

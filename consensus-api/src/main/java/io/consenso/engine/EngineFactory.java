@@ -12,6 +12,7 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -49,6 +50,23 @@ public interface EngineFactory<M> {
      */
     default boolean mayPause() {
         return false;
+    }
+
+    /**
+     * Returns the shortest time after which a follower that hears no leader starts an election. The runtime derives its
+     * own timers from it. By default, one second.
+     */
+    default Duration electionTimeout() {
+        return Duration.ofSeconds(1);
+    }
+
+    /**
+     * Returns why the engine cannot change the members in this way, or empty if it can. By default, empty.
+     *
+     * @param libraryVersion the version of the library that all members of the group support
+     */
+    default Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
+        return Optional.empty();
     }
 
     /** Returns how many voters must store an entry before it is committed. By default, a majority. */

@@ -7,6 +7,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -64,6 +65,11 @@ public final class Paxos {
         @Override
         public Log.Batch continueAlone(Boot boot, long storageId) {
             return Recovery.continueAlone(boot, options, storageId);
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return options.electionTimeout();
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -42,6 +43,11 @@ public final class Raft {
         @Override
         public String settings(Membership membership) {
             return name() + options.leaseTerms().settings() + (mayPause() ? "" : ", kept in the log");
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return options.electionTimeout();
         }
 
         @Override
