@@ -7,7 +7,9 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Forwards all calls to another factory. Subclasses override what they change. */
 class ForwardingFactory<M> implements EngineFactory<M> {
@@ -35,6 +37,16 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     @Override
     public boolean mayPause() {
         return factory.mayPause();
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return factory.electionTimeout();
+    }
+
+    @Override
+    public Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
+        return factory.refusal(current, requested, libraryVersion);
     }
 
     @Override
