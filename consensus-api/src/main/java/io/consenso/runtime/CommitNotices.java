@@ -32,6 +32,9 @@ final class CommitNotices<M> {
     private final Map<PeerId, FrameSender.Prepared> delayed = new LinkedHashMap<>();
     private int series;
 
+    /** Whether another message has followed the last entries. It may grant a read that waits for the next notice. */
+    private boolean isAwaited;
+
     /** The series ends at this time, unless entries follow the last notice. */
     private long dueAtNanos = NEVER;
 
@@ -56,14 +59,18 @@ final class CommitNotices<M> {
             FrameSender.Prepared notice = delayed.remove(frame.to());
             if (engine.isCommitNotice(message)) {
                 dueAtNanos = Math.min(dueAtNanos, nowNanos + DELAY_NANOS_MAX);
-                if (series == SERIES_MIN) {
+                if (series == SERIES_MIN && !isAwaited) {
                     delayed.put(frame.to(), frame);
                     continue;
                 }
             } else if (!engine.entries(message).isEmpty()) {
                 hasEntries = true;
-            } else if (notice != null) {
-                frames.send(notice);
+                isAwaited = false;
+            } else {
+                isAwaited = true;
+                if (notice != null) {
+                    frames.send(notice);
+                }
             }
             frames.send(frame);
         }

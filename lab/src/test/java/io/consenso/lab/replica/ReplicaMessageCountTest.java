@@ -81,6 +81,16 @@ class ReplicaMessageCountTest extends ReplicaTest {
     }
 
     @Test
+    void aReadOnAFollowerThatAcknowledgesLateDoesNotWaitForADelayedNotice() {
+        startOnFastLinks();
+        write(200);
+        node(followers.get(0)).disk().stall(Duration.ofMillis(1));
+        write(1);
+
+        assertThat(timeOf(() -> cluster.await(ask(followers.get(0)), SOON))).isLessThan(DELAY_MAX);
+    }
+
+    @Test
     void aQuorumReadDoesNotWaitForADelayedNotice() {
         startOnFastLinks(Paxos.engine(PaxosOptions.builder().quorumReads(true).build()));
         write(200);
