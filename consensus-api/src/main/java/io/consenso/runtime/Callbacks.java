@@ -161,7 +161,9 @@ final class Callbacks {
         }
     }
 
-    /** Returns when all submitted actions have run, or immediately if an action calls this method. */
+    /**
+     * Sends the last event. Returns when all submitted actions have run, or immediately if an action calls this method.
+     */
     void close() {
         List<Host.Lane> ending;
         synchronized (this) {
@@ -169,6 +171,7 @@ final class Callbacks {
             ending = List.copyOf(lanes);
         }
         ending.forEach(Host.Lane::close);
+        tell(ReplicaListener::onClosed);
         events.close();
         timers.close();
     }

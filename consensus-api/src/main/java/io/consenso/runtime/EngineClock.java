@@ -8,7 +8,9 @@ import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -16,7 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * are awake. All groups together therefore send a limited number of heartbeats. See docs/many-groups.md.
  *
  * <p>A <em>slowdown</em> of n divides the speed by 2<sup>n</sup>. The leader chooses it and reports it in its frames.
- * Loop lane only.
+ * A replica that has just started, or whose leader has sent one of the {@link StopNotices}, runs at full speed. It slows
+ * down by one step with each attempt to elect a leader. Loop lane only.
  */
 final class EngineClock {
     private static final int SLOWDOWN_MAX = 6;
@@ -32,6 +35,7 @@ final class EngineClock {
 
     private final AtomicInteger awakeGroups;
     private final int groupsAtFullSpeed;
+    private final long electionTimeoutNanos;
 
     /** The slowdown of each connected peer that has reported one. */
     private final Map<PeerId, Integer> reported = new HashMap<>();
@@ -39,8 +43,20 @@ final class EngineClock {
     /** For each peer whose connection has ended, the time until which its reports are ignored. */
     private final Map<PeerId, Long> ignoredUntil = new HashMap<>();
 
+    /** The peers that were heard since their connections last ended. */
+    private final Set<PeerId> present = new HashSet<>();
+
     private boolean isRunning;
     private int slowdown;
+
+    /** Limits the slowdown while there is no leader. */
+    private int leaderlessSlowdownMax;
+
+    /** When that limit rises at the latest, in the time of the engine. Learners and witnesses make no attempts. */
+    private long leaderlessStepAt;
+
+    /** Whether a peer has returned since the last poll. It knows no leader before the next heartbeat. */
+    private boolean hasPeerReturned;
 
     /** Whether this leader has woken up, and has not reported its speed to all members since then. */
     private boolean isFirstReportDue;
@@ -58,10 +74,12 @@ final class EngineClock {
      * @param awakeGroups the number of running clocks of the node
      * @param groupsAtFullSpeed {@link Integer#MAX_VALUE} if the clock must not slow down
      */
-    EngineClock(AtomicInteger awakeGroups, int groupsAtFullSpeed, long nowNanos) {
+    EngineClock(AtomicInteger awakeGroups, int groupsAtFullSpeed, long electionTimeoutNanos, long nowNanos) {
         this.awakeGroups = awakeGroups;
         this.groupsAtFullSpeed = groupsAtFullSpeed;
+        this.electionTimeoutNanos = electionTimeoutNanos;
         engineBase = nowNanos;
+        electAtFullSpeed(nowNanos);
     }
 
     long time(long nowNanos) {
@@ -95,17 +113,43 @@ final class EngineClock {
         }
     }
 
-    void heard(PeerId peer, int ofPeer, long nowNanos) {
+    /** Records a frame of any kind. A peer that returns may complete a majority. */
+    void heard(PeerId peer, long nowNanos) {
+        if (!present.contains(peer) && !isLate(peer, nowNanos)) {
+            present.add(peer);
+            hasPeerReturned = true;
+            electAtFullSpeed(nowNanos);
+        }
+    }
+
+    /** Records the slowdown in a frame of the engine. */
+    void reported(PeerId peer, int ofPeer, long nowNanos) {
         if (ofPeer == 0) {
             reported.remove(peer);
-        } else if (nowNanos >= ignoredUntil.getOrDefault(peer, Long.MIN_VALUE)) {
+        } else if (!isLate(peer, nowNanos)) {
             reported.put(peer, Math.min(ofPeer, SLOWDOWN_MAX));
         }
+    }
+
+    private boolean isLate(PeerId peer, long nowNanos) {
+        Long until = ignoredUntil.get(peer);
+        return until != null && nowNanos < until;
+    }
+
+    /** Lets the next attempt to elect a leader run at full speed. Has no effect while there is a leader. */
+    void electAtFullSpeed(long nowNanos) {
+        limitLeaderlessSlowdown(0, nowNanos);
+    }
+
+    private void limitLeaderlessSlowdown(int max, long nowNanos) {
+        leaderlessSlowdownMax = Math.min(max, SLOWDOWN_MAX);
+        leaderlessStepAt = time(nowNanos) + 2 * electionTimeoutNanos;
     }
 
     /** A leader speeds up, because the peer suspects it now, or a witness must replace the peer. */
     void disconnected(PeerId peer, long nowNanos) {
         reported.remove(peer);
+        present.remove(peer);
         ignoredUntil.values().removeIf(until -> until <= nowNanos);
         ignoredUntil.put(peer, nowNanos + LATE_FRAMES_NANOS);
         speedUp(nowNanos);
@@ -117,16 +161,30 @@ final class EngineClock {
         change(0, nowNanos);
     }
 
-    /** Chooses the speed after a poll, before its messages are sent. */
-    void follow(Ready<?> ready, long lastIndex, long nowNanos) {
+    /**
+     * Chooses the speed after a poll, before its messages are sent.
+     *
+     * @param hasLeader whether a leader is known that has not stopped
+     */
+    void follow(Ready<?> ready, long lastIndex, boolean hasLeader, long nowNanos) {
         Progress progress = ready.progress();
+        if (hasLeader) {
+            leaderlessSlowdownMax = SLOWDOWN_MAX;
+        } else if (time(nowNanos) >= Math.min(dueAt, leaderlessStepAt)) {
+            limitLeaderlessSlowdown(leaderlessSlowdownMax + 1, nowNanos);
+        }
         if (progress.role() == Role.LEADER) {
             change(Math.min(nextSlowdown(ready, nowNanos), leaderSlowdown(progress, lastIndex)), nowNanos);
+            if (hasPeerReturned && slowdown > 0 && ready.wakeAtNanos() != Long.MAX_VALUE) {
+                // Skips to the next heartbeat. To speed up and slow down again would cost a heartbeat per step.
+                engineBase = Math.max(engineBase, ready.wakeAtNanos());
+            }
         } else {
             isFirstReportDue = false;
-            int ofLeader = progress.leader().map(reported::get).orElse(0);
-            change(Math.max(ofLeader, ownSlowdown() - ELECTION_SPEEDUP), nowNanos);
+            int ofLeader = hasLeader ? reported.getOrDefault(progress.leader().orElseThrow(), 0) : 0;
+            change(Math.max(ofLeader, Math.min(ownSlowdown() - ELECTION_SPEEDUP, leaderlessSlowdownMax)), nowNanos);
         }
+        hasPeerReturned = false;
         dueAt = ready.wakeAtNanos();
     }
 
@@ -168,6 +226,13 @@ final class EngineClock {
 
     /** Returns when the engine needs its next tick, in the time of the host. */
     long wakeAt() {
-        return !isRunning || dueAt == Long.MAX_VALUE ? Long.MAX_VALUE : hostBase + stretch(dueAt - engineBase);
+        return hostTime(dueAt);
+    }
+
+    /** Returns when the clock reaches this time of the engine at its current speed, or {@link Long#MAX_VALUE}. */
+    long hostTime(long engineNanos) {
+        return !isRunning || engineNanos == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : hostBase + stretch(engineNanos - engineBase);
     }
 }

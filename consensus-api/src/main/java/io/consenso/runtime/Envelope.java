@@ -65,7 +65,7 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Disk
         SLEEP(10),
         /** The sender sleeps. This is the reply to SLEEP. */
         ASLEEP(11),
-        /** The sender has woken up and needs the leader. */
+        /** The sender is awake and needs the leader. With content, it is one of the {@link StopNotices}. */
         WAKE(12),
         /** The receiver is not a member any more. This is the reply to its WAKE. */
         REMOVED(13);

@@ -13,10 +13,13 @@ import java.util.Optional;
  * events. Exceptions are logged.
  */
 public interface ReplicaListener {
-    /** The role or the epoch of this replica has changed. */
+    /**
+     * The role or the epoch of this replica has changed. A leader or a candidate that halts or closes becomes a follower
+     * first.
+     */
     default void onRole(Role role, long epoch) {}
 
-    /** The leader has changed, or is not known any more. */
+    /** The leader has changed, or is not known any more. A replica that halts or closes knows none. */
     default void onLeader(Optional<PeerId> leader, long epoch) {}
 
     /** The membership of the group has changed. */
@@ -31,4 +34,7 @@ public interface ReplicaListener {
 
     /** The replica has stopped permanently because of a fault. */
     default void onHalted(Throwable cause) {}
+
+    /** The replica is closed, whether it has halted before or not. This is the last event. */
+    default void onClosed() {}
 }

@@ -71,6 +71,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final EngineClock clock;
     private final Sleep sleep;
     private final DiskSpace space;
+    private final DiskLag lag;
+    private final StopNotices stops;
 
     private final Queue<Input> inbox = new ConcurrentLinkedQueue<>();
     private final List<Input> taken = new ArrayList<>();
@@ -140,16 +142,15 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         members.ifPresent(formation::follow);
         versions = new VersionAgreement(parts.self(), parts.version(), parts.options());
         changes = new MembershipRequests(parts, log.stored(), formation, setup.engine(), versions, apply::version);
+        long timeout = setup.engine().electionTimeout().toNanos();
+        lag = new DiskLag(log, timeout);
+        stops = new StopNotices(parts.self(), frames, timeout);
         boolean mayPause = setup.engine().mayPause();
+        int groupsAtFullSpeed = mayPause ? parts.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
+        long sleepAfter = mayPause ? parts.options().sleepAfter().toNanos() : Long.MAX_VALUE;
         long now = parts.host().nanoTime();
-        clock = new EngineClock(
-                parts.node().awakeGroups(), mayPause ? parts.options().groupsAtFullSpeed() : Integer.MAX_VALUE, now);
-        sleep = new Sleep(
-                parts.self(),
-                frames,
-                clock,
-                mayPause ? parts.options().sleepAfter().toNanos() : Long.MAX_VALUE,
-                now);
+        clock = new EngineClock(parts.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
+        sleep = new Sleep(parts.self(), frames, clock, sleepAfter, timeout, now);
         beginIfMember();
         clock.start(now);
     }
@@ -176,8 +177,14 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         return founders;
     }
 
+    /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
     Progress progress() {
-        return progress;
+        Progress last = progress;
+        if (!stopped) {
+            return last;
+        }
+        Role role = last.role() == Role.LEADER || last.role() == Role.CANDIDATE ? Role.FOLLOWER : last.role();
+        return IdleEngine.progress(role, last.epoch(), last.commitIndex(), last.membership());
     }
 
     Optional<Throwable> fault() {
@@ -280,9 +287,12 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private void disconnected(PeerId peer) {
         versions.disconnected(peer);
         space.disconnected(peer);
-        long now = parts.host().nanoTime();
-        sleep.onDisconnect(peer, progress, now);
-        clock.disconnected(peer, now);
+        // The transport also reports the nodes of other groups.
+        if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
+            long now = parts.host().nanoTime();
+            sleep.onDisconnect(peer, progress, now);
+            clock.disconnected(peer, now);
+        }
         engine.disconnected(peer);
     }
 
@@ -341,6 +351,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         apply.halt();
         parts.callbacks().tell(listener -> listener.onHalted(cause));
         LOG.error("{}: halted", parts.name(), cause);
+        tellPeers();
     }
 
     /** Stops the replica for {@code Replica.close()} and ends the lane. */
@@ -348,6 +359,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         lane.execute(() -> {
             if (!ended) {
                 end(Replica.closedFault());
+                tellPeers();
             }
         });
         lane.close();
@@ -361,15 +373,18 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         clock.stop(parts.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
-        // A stopped replica is not a leader and reports no leader.
-        boolean isElectable = progress.role() == Role.LEADER || progress.role() == Role.CANDIDATE;
-        Role role = isElectable ? Role.FOLLOWER : progress.role();
-        progress = IdleEngine.progress(role, progress.epoch(), progress.commitIndex(), progress.membership());
+        announce(progress, progress());
         requests.proposals().close(reason);
         requests.reads().close(reason);
         requests.remote().endAll();
         transfer.close(reason);
         changes.close(reason);
+    }
+
+    private void tellPeers() {
+        if (formation.isMember()) {
+            stops.stopped(progress, lane);
+        }
     }
 
     private void execute(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted) {
@@ -409,9 +424,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 input.run();
             }
             taken.clear();
-            if (progress.role() == Role.LEADER && log.tail().isFullWith(0)) {
-                blockedByDisk(now);
-            } else if (mayPropose()) {
+            lag.report(engine, now);
+            if (mayPropose() && !log.tail().isFullWith(0)) {
                 raiseVersion();
                 ordering.propose(engine, progress.commitIndex());
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
@@ -466,16 +480,6 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         return progress.role() == Role.LEADER && progress.successor().isEmpty() && space.allowsCommands();
     }
 
-    /**
-     * Reports a slow disk to the engine, but only if committed entries wait for this disk. Otherwise the disks of the
-     * other replicas are slow, too, and a new leader would not help.
-     */
-    private void blockedByDisk(long now) {
-        if (log.tail().isUnsyncedBelow(progress.commitIndex())) {
-            engine.blockedByDisk(log.hangingNanos(now));
-        }
-    }
-
     /** Polls the engine and processes the result now. */
     private void flush() {
         process(engine.poll(), parts.host().nanoTime());
@@ -497,20 +501,22 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (!changes.isIdle()) {
             clock.speedUp(now);
         }
-        clock.follow(ready, log.tail().lastIndex(), now);
+        long lastIndex = log.tail().lastIndex();
+        clock.follow(ready, lastIndex, stops.hasLeader(ready.progress()), now);
         sendNow(ready.sendNow(), now);
         write(ready, change);
         Progress before = progress;
         progress = ready.progress();
         follow(before, ready, now);
         expireRequests(now);
-        long sleepAt = sleep.follow(progress, isIdle(), now);
+        long sleepAt = sleep.follow(progress, isIdle(), isMember(), now);
         if (sleep.isAsleep()) {
             log.tail().release();
         } else {
             log.tail().applied(apply.applied().index());
         }
-        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), formation.introduce(now)), now);
+        long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
+        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), checkAt), now);
     }
 
     private void sendNow(List<Ready.Send<M>> messages, long now) {
@@ -549,6 +555,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void follow(Progress before, Ready<M> ready, long now) {
         announce(before, progress);
+        stops.follow(before, progress);
         if (!before.leader().equals(progress.leader()) || before.epoch() != progress.epoch()) {
             ordering.leaderChanged();
             forwarder.leaderChanged();
@@ -679,14 +686,19 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
         Bytes content = envelope.content();
         long now = parts.host().nanoTime();
+        if (StopNotices.isNotice(envelope)) {
+            onStopNotice(from, logEnd(content), now);
+            return;
+        }
         sleep.onFrame(from, envelope.kind(), progress, now);
+        clock.heard(from, now);
         switch (envelope.kind()) {
             case ENGINE -> {
                 log.stored()
                         .counts()
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());
                 space.heard(from, envelope.disks().space());
-                clock.heard(from, envelope.slowdown(), now);
+                clock.reported(from, envelope.slowdown(), now);
                 log.stored().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }
@@ -720,11 +732,22 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 beginIfMember();
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
-            case SLEEP ->
-                sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), isIdle(), now);
+            case SLEEP -> {
+                boolean maySleep = isIdle() && stops.hasLeader(progress);
+                sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), maySleep, now);
+            }
             case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
             case WAKE -> formation.tellIfRemoved(from, progress);
             case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    private void onStopNotice(PeerId from, LogEnd notice, long now) {
+        if (stops.receive(from, notice, progress)) {
+            disconnected(from);
+            if (notice.getEpoch() >= progress.epoch()) {
+                clock.electAtFullSpeed(now);
+            }
         }
     }
 

@@ -43,7 +43,9 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         Meters meters = new Meters(registry);
         meters.flag(
-                "live", "1 unless the replica has halted", one -> one.health().isLive());
+                "live",
+                "1 unless the replica has halted or is closed",
+                one -> one.health().isLive());
         meters.flag(
                 "ready",
                 "1 if the replica can answer requests",

@@ -4,6 +4,7 @@ package io.consenso.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.machine.RegisterMachine;
@@ -62,6 +63,23 @@ class ReplicaMetricsTest {
 
         metrics.close();
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void aHaltedLeaderIsNotReportedAsLeader() {
+        // Without followers, it cannot hand over first.
+        cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);
+        cluster.node(leader).disk().failNextWrite(new IOException("expected by the test"));
+        var unused = cluster.propose(leader, Bytes.EMPTY);
+        simulation.runUntil(() -> cluster.status(leader).fault().isPresent(), Duration.ofSeconds(5));
+        assertThat(values("live", "ready", "leader")).containsExactly(0.0, 0.0, 0.0);
+    }
+
+    @Test
+    void aClosedLeaderIsNotReportedAsLeader() {
+        cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);
+        cluster.node(leader).run(cluster.replica(leader).orElseThrow()::close);
+        assertThat(values("live", "ready", "leader")).containsExactly(0.0, 0.0, 0.0);
     }
 
     @Test

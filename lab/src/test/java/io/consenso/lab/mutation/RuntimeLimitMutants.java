@@ -90,11 +90,11 @@ final class RuntimeLimitMutants {
                         "ReplicaDiskTest#aLeaderWhoseDiskHangsMakesWayWhenItCanHoldNoMoreAndDoesNotLeadAgainBeforeItsDiskMoves"),
                 mutant(
                         "leader-with-a-hanging-disk-stays",
-                        "A leader whose disk hangs steps down when its limit of unsynced bytes is reached.",
+                        "A leader whose disk hangs hands over after an election timeout.",
                         "ReplicaLoop",
-                        "engine.blockedByDisk(log.hangingNanos(now));",
+                        "lag.report(engine, now);",
                         "",
-                        "ReplicaDiskTest#aLeaderWhoseDiskHangsMakesWayWhenItCanHoldNoMoreAndDoesNotLeadAgainBeforeItsDiskMoves"),
+                        "ReplicaDiskTest#aLeaderWhoseDiskHangsHandsOverAfterAnElectionTimeoutHoweverFewBytesWait"),
                 mutant(
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",

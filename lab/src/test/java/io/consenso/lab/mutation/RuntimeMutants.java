@@ -34,6 +34,7 @@ final class RuntimeMutants {
                         identity(),
                         RuntimeLimitMutants.all(),
                         VersionMutants.all(),
+                        TimerMutants.all(),
                         IdentityMutants.all(),
                         MembershipMutants.runtime(),
                         OperationMutants.all())

@@ -9,6 +9,7 @@ import io.consenso.Role;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,18 +44,60 @@ class ReplicaDiskTest extends ReplicaTest {
     }
 
     @Test
-    void aLeaderWhoseDiskHangsGoesOnAsLongAsItCanHoldWhatWaits() {
+    void aLeaderWhoseDiskHangsHandsOverAfterAnElectionTimeoutHoweverFewBytesWait() {
         PeerId leader = startBounded(1);
         node(leader).disk().stall(Duration.ofSeconds(10));
-        for (int i = 0; i < 100; i++) {
-            assertThat(propose(leader, COMMAND)).isPositive();
-            run(50);
-        }
-        assertThat(cluster.status(leader).role()).isEqualTo(Role.LEADER);
-        assertThat(cluster.status(leader).unsyncedBytes()).isGreaterThan(900_000);
-        run(6_000);
-        assertThat(cluster.status(leader).unsyncedBytes()).isZero();
+        propose(leader, "b");
+        run(900);
+        assertThat(cluster.leader()).contains(leader);
+        run(400);
+        assertThat(cluster.leader()).isPresent().isNotEqualTo(Optional.of(leader));
+        run(10_000);
         assertAllAgree();
+    }
+
+    /** A Multi-Paxos witness votes only in a window of slots beyond what the leader has on its disk. */
+    @Test
+    void aGroupWithAWitnessServesWhileTheDiskOfItsLeaderHangs() {
+        prepare(3, 1);
+        PeerId leader = cluster.witnesses(cluster.peer(3)).start().awaitLeader(SOON);
+        PeerId other = others(leader).get(0);
+        propose(other, "a");
+        node(leader).disk().stall(Duration.ofHours(1));
+        propose(other, "b");
+        run(3_000);
+        assertThat(cluster.leader()).contains(other);
+        propose(other, "c");
+    }
+
+    @Test
+    void aLeaderHandsOverSoonIfOnlyItsDiskDoesNotRecoverFromACommonStall() {
+        PeerId leader = startBounded(1);
+        cluster.peers().forEach(peer -> node(peer).disk().stall(Duration.ofSeconds(peer.equals(leader) ? 100 : 8)));
+        propose(leader, "b");
+        run(500);
+        assertThat(cluster.leader()).contains(leader);
+        propose(leader, "c");
+        run(1_500);
+        assertThat(cluster.leader()).isPresent().isNotEqualTo(Optional.of(leader));
+    }
+
+    /** The followers complete a write seconds before the leader does, because their writes begin at other times. */
+    @Test
+    void noLeaderMakesWayBecauseSlowDisksAreOutOfStep() {
+        PeerId leader = startBounded(1);
+        long epoch = cluster.status(leader).epoch();
+        for (PeerId peer : cluster.peers()) {
+            Duration sync = Duration.ofMillis(peer.equals(leader) ? 5_000 : 3_500);
+            node(peer).disk().options(DiskOptions.ssd().withSync(sync, Duration.ofMillis(100)));
+        }
+        for (int i = 0; i < 120; i++) {
+            var unused = send(leader, "b").thenAccept(reply -> answered++);
+            run(500);
+        }
+        assertThat(answered).isGreaterThan(50);
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
     }
 
     @Tag("long")

@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingStorage;
@@ -16,6 +17,7 @@ import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Tests groups that sleep because they are idle. The election timeout is one second. */
 class ReplicaSleepTest extends ReplicaTest {
     private static final long IDLE_MILLIS = 20_000;
+    private static final byte SLEEP = 10;
     private static final PeerId LEARNER = PeerId.of("n4");
 
     @Test
@@ -95,9 +98,16 @@ class ReplicaSleepTest extends ReplicaTest {
         node(down).crash();
         propose(leader, "b");
         run(3 * IDLE_MILLIS);
+        List<PeerId> receivers = new ArrayList<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            receivers.add(to);
+            return Verdict.DELIVER;
+        });
         long sent = simulation.network().sent();
         run(600_000);
-        assertThat(simulation.network().sent()).isEqualTo(sent);
+        // The leader repeats its request after each sleepAfter.
+        assertThat(simulation.network().sent() - sent).isLessThanOrEqualTo(40);
+        assertThat(receivers).isSubsetOf(down);
         restart(down);
         run(5_000);
         assertThat(texts(down)).isEqualTo(texts(leader));
@@ -180,7 +190,7 @@ class ReplicaSleepTest extends ReplicaTest {
         assertThat(texts(LEARNER)).isEqualTo(texts(leader));
     }
 
-    /** The leader's process still runs, so nobody notices that its replica has halted. */
+    /** Nobody notices the end of the leader's connections. */
     @Test
     void aRequestOnALearnerFindsANewLeader() {
         PeerId leader = startWithLearner();
@@ -204,6 +214,173 @@ class ReplicaSleepTest extends ReplicaTest {
         });
         run(60_000);
         assertThat(sent).hasValue(0);
+    }
+
+    @Test
+    void followersThatRefuseToSleepStartNoElection() {
+        PeerId leader = startWithShortTimeout();
+        long epoch = cluster.status(leader).epoch();
+        for (int i = 0; i < 300; i++) {
+            others(leader).forEach(peer -> cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL));
+            run(10);
+        }
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void lostRequestsToSleepStartNoElection() {
+        PeerId leader = startWithShortTimeout();
+        long epoch = cluster.status(leader).epoch();
+        dropWhere(frame -> frame.get(0) == SLEEP, leader);
+        run(5_000);
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void lateFramesThatWakeOnlyTheFollowersStartNoElection() {
+        PeerId leader = start(3);
+        Map<PeerId, Frame> last = new HashMap<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (from.equals(leader) && frame.get(0) == ENGINE) {
+                last.put(to, Frame.of(frame));
+            }
+            return Verdict.DELIVER;
+        });
+        run(IDLE_MILLIS);
+        long epoch = cluster.status(leader).epoch();
+
+        simulation.network().filter((from, to, group, frame) -> to.equals(leader) ? Verdict.DROP : Verdict.DELIVER);
+        node(leader)
+                .run(() -> others(leader).forEach(to -> node(leader).transport().send(GROUP, to, last.get(to))));
+        run(50);
+        simulation.network().unfilter();
+        run(5_000);
+
+        assertThat(cluster.leader()).contains(leader);
+        assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aNewLearnerThatLacksTheEntryThatAddsItCatchesUpWhileTheOthersSleep() {
+        prepare(4, 1);
+        cluster.voters(peer -> others(LEARNER)).joining(List.of(LEARNER)).start();
+        PeerId leader = cluster.awaitLeader(SOON);
+        propose(leader, "a");
+        var unused = cluster.changeMembership(leader, now -> now.withLearner(LEARNER, "n4"));
+        runUntil(() -> cluster.status(leader).membership().contains(LEARNER));
+        simulation.network().isolate(LEARNER);
+        cutOff(LEARNER);
+        run(3 * IDLE_MILLIS);
+        assertThat(texts(LEARNER)).isEmpty();
+        simulation.network().heal();
+        run(IDLE_MILLIS);
+        assertThat(texts(LEARNER)).containsExactly("a");
+    }
+
+    @Test
+    void aMemberThatSleptThroughCommandsCatchesUp() {
+        PeerId leader = startAsleep(3);
+        PeerId deaf = others(leader).get(0);
+        deafen(deaf);
+        propose(leader, "b");
+        run(3 * IDLE_MILLIS);
+        simulation.network().heal();
+        run(IDLE_MILLIS);
+        assertThat(texts(deaf)).isEqualTo(texts(leader));
+    }
+
+    @Test
+    void aLeaderThatSleptThroughAnElectionStepsDown() {
+        PeerId old = startAsleep(3);
+        deafen(old);
+        PeerId other = others(old).get(0);
+        propose(other, "b");
+        run(3 * IDLE_MILLIS);
+        assertThat(cluster.status(old).role()).isEqualTo(Role.LEADER);
+        simulation.network().heal();
+        run(IDLE_MILLIS);
+        assertThat(cluster.status(old).role()).isEqualTo(Role.FOLLOWER);
+        assertThat(texts(old)).isEqualTo(texts(other));
+    }
+
+    @Test
+    void aGroupSleepsAfterItsWitnessHasMissedEntries() {
+        PeerId witness = PeerId.of("n3");
+        prepare(3, 1);
+        cluster.witnesses(witness).start();
+        PeerId leader = cluster.awaitLeader(SOON);
+        cluster.crash(witness);
+        propose(leader, "a");
+        run(2_000);
+        restart(witness);
+        assertFallsAsleep();
+        assertThat(cluster.status(witness).commitIndex())
+                .isGreaterThanOrEqualTo(cluster.status(leader).commitIndex() - 1);
+    }
+
+    @Test
+    void aRemovedLearnerFallsSilent() {
+        PeerId leader = startWithLearner();
+        cluster.crash(LEARNER);
+        cluster.await(cluster.changeMembership(leader, now -> now.without(LEARNER)), SOON);
+        run(IDLE_MILLIS);
+        restart(LEARNER);
+        assertFallsAsleep();
+    }
+
+    @Test
+    void aRemovedVoterThatRestartsFallsSilent() {
+        PeerId leader = start(4);
+        PeerId removed = others(leader).get(0);
+        cluster.await(cluster.changeMembership(leader, now -> now.without(removed)), SOON);
+        run(2_000);
+        cluster.crash(removed);
+        restart(removed);
+        assertFallsAsleep();
+    }
+
+    @Test
+    void aRemovedFounderWithAnEmptyDiskDoesNotKeepTheOthersAwake() {
+        PeerId leader = start(4);
+        PeerId removed = others(leader).get(0);
+        cluster.await(cluster.changeMembership(leader, now -> now.without(removed)), SOON);
+        cluster.crash(removed);
+        node(removed).disk().wipe();
+        cluster.restart(removed);
+        run(3 * IDLE_MILLIS);
+        AtomicLong sent = new AtomicLong();
+        simulation.network().filter((from, to, group, frame) -> {
+            sent.addAndGet(frame.get(0) == ENGINE ? 1 : 0);
+            return Verdict.DELIVER;
+        });
+        run(IDLE_MILLIS);
+        assertThat(sent).hasValue(0);
+    }
+
+    @Test
+    void theEndOfAConnectionToAnotherNodeWakesNobody() {
+        PeerId leader = startAsleep(3);
+        long sent = simulation.network().sent();
+        simulation.network().reset(leader, PeerId.of("other"));
+        run(IDLE_MILLIS);
+        assertThat(simulation.network().sent()).isEqualTo(sent);
+    }
+
+    private void assertFallsAsleep() {
+        run(3 * IDLE_MILLIS);
+        long sent = simulation.network().sent();
+        run(IDLE_MILLIS);
+        assertThat(simulation.network().sent()).as(cluster::describe).isEqualTo(sent);
+    }
+
+    private PeerId startWithShortTimeout() {
+        options.sleepAfter(Duration.ofSeconds(1));
+        prepare(3, 1, protocol.engine(Duration.ofMillis(100)));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        propose(leader, "a");
+        return cluster.awaitLeader(SOON);
     }
 
     private PeerId startWithLearner() {

@@ -1,0 +1,58 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import static io.consenso.lab.mutation.RuntimeMutants.mutant;
+
+import java.util.List;
+
+/** Bugs that break the rules of stop notices, of sleep, and of a leader whose disk lags. */
+final class TimerMutants {
+    private TimerMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                mutant(
+                        "stop-not-told",
+                        "A replica that halts or closes tells its peers.",
+                        "ReplicaLoop",
+                        "stops.stopped(progress, lane);",
+                        "",
+                        "SlowClockTest#aHaltedLeaderIsReplacedWithinTwoElectionTimeouts"),
+                mutant(
+                        "outdated-stop-notice-counted",
+                        "A notice from an earlier epoch deposes no leader.",
+                        "StopNotices",
+                        "return notice.getEpoch() >= progress.epoch() ||",
+                        "return true ||",
+                        "ReplicaStopNoticeTest#noticesOfAnEarlierEpochDeposeNoLeader"),
+                mutant(
+                        "stop-not-announced",
+                        "Listeners learn that a halted replica does not lead.",
+                        "ReplicaLoop",
+                        "announce(progress, progress());",
+                        "",
+                        "ReplicaRoleEventTest#aLeaderHalts"),
+                mutant(
+                        "silent-member-not-asked-again",
+                        "A sleeping leader repeats its request to a member that has not answered.",
+                        "Sleep",
+                        "repeatAt = nowNanos + Math.max(afterNanos, electionTimeoutNanos);",
+                        "",
+                        "ReplicaSleepTest#aMemberThatSleptThroughCommandsCatchesUp"),
+                mutant(
+                        "equally-slow-disk-blamed",
+                        "A leader does not hand over because all disks are slow.",
+                        "DiskLag",
+                        "if (lagNanos > 2 * commitNanos) { engine.blockedByDisk(lagNanos - 2 * commitNanos);",
+                        "if (lagNanos > 0) { engine.blockedByDisk(lagNanos);",
+                        "ReplicaDiskTest#noLeaderMakesWayBecauseSlowDisksAreOutOfStep"),
+                mutant(
+                        "pause-counted-as-lag",
+                        "A pause of the process does not count as a hanging disk.",
+                        "DiskLag",
+                        "Math.min(nowNanos - countedUntil, electionTimeoutNanos / 2)",
+                        "nowNanos - countedUntil",
+                        "SlowClockTest#aPauseOfTheProcessIsNotTakenForAHangingDisk"));
+    }
+}
