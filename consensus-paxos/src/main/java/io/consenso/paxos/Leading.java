@@ -9,6 +9,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
+import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.ArrayDeque;
@@ -44,6 +45,7 @@ final class Leading extends Phase {
     private final TreeMap<Long, Entry> held = new TreeMap<>();
 
     private final OldEntries old;
+    private final WitnessPace witnessPace;
 
     /** The last slot in which this leader has proposed. */
     private long lastProposed;
@@ -127,6 +129,7 @@ final class Leading extends Phase {
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
         old = new OldEntries(heartbeatNanos(), node.now());
+        witnessPace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
         handOver = new HandOver(node, learner, promises.ballot(), voter -> peer(voter).heardAt, lease);
         members = new MembershipProposer(node, learner, promises, this);
         nextSlot = node.chosen() + 1;
@@ -283,8 +286,7 @@ final class Leading extends Phase {
     void persisted() {
         while (!ownVotes.isEmpty() && ownVotes.element().batch() <= node().durableBatch()) {
             long slot = ownVotes.remove().slot();
-            peer(node().self()).votedAt = node().now();
-            peer(node().self()).votedTo = Math.max(peer(node().self()).votedTo, slot);
+            voted(node().self(), slot);
             vote(slot, node().self());
         }
     }
@@ -295,11 +297,10 @@ final class Leading extends Phase {
             return;
         }
         heard(from, accepted.chosen());
-        peer(from).votedAt = node().now();
         peer(from).durablyKnown = Math.max(peer(from).durablyKnown, accepted.chosen());
         for (Slots slots : accepted.slots()) {
             peer(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
-            peer(from).votedTo = Math.max(peer(from).votedTo, slots.last());
+            voted(from, slots.last());
             Long slot = open.ceilingKey(slots.first());
             while (slot != null && slot <= slots.last()) {
                 vote(slot, from);
@@ -312,6 +313,13 @@ final class Leading extends Phase {
             peer(from).repeatedTo = 0;
             repeatLost(from);
         }
+    }
+
+    private void voted(PeerId voter, long slot) {
+        Peer peer = peer(voter);
+        peer.votedAt = node().now();
+        peer.votedTo = Math.max(peer.votedTo, slot);
+        witnessPace.stored(voter, slot, node().now());
     }
 
     /**
@@ -498,6 +506,10 @@ final class Leading extends Phase {
         }
         heard(from, reply.chosen());
         peer(from).round = Math.max(peer(from).round, reply.round());
+        if (reply.chosen() + node().options().slotsMax() < node().chosen()) {
+            // A voter that is this far behind may not vote. It learns the values as fast as it can store them.
+            witnessPace.stored(from, reply.chosen(), node().now());
+        }
         // The peer may have an old vote that no promise has reported. Its slot is not chosen, but quorum reads wait for
         // it, so the leader must propose in all slots up to it.
         takeOverTo = Math.max(takeOverTo, reply.last());
@@ -516,6 +528,7 @@ final class Leading extends Phase {
     void forgotten(PeerId peer) {
         promises.forgotten(peer);
         peers.remove(peer);
+        witnessPace.forget(peer);
         open.values().forEach(proposed -> proposed.votes().remove(peer));
     }
 
@@ -648,6 +661,7 @@ final class Leading extends Phase {
     private void proposeToWitnesses() {
         List<Entry> released = new ArrayList<>();
         while (!held.isEmpty() && isStoredByOthers(held.firstKey())) {
+            witnessPace.released(held.firstKey(), node().now());
             released.add(held.pollFirstEntry().getValue());
         }
         if (!released.isEmpty()) {
@@ -666,12 +680,18 @@ final class Leading extends Phase {
             if (!node().isWitness(voter)) {
                 boolean hasVoted = proposed.votes().contains(voter);
                 isStored |= hasVoted;
-                if (!hasVoted && slot > old.last() && !isLate(voter)) {
+                if (!hasVoted && slot > lastWithout(voter)) {
                     return false;
                 }
             }
         }
         return isStored;
+    }
+
+    /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */
+    private long lastWithout(PeerId voter) {
+        long heardAt = voter.equals(node().self()) ? node().now() : peer(voter).heardAt;
+        return isLate(voter) ? witnessPace.limit(voter, heardAt, node().now()) : old.last();
     }
 
     private boolean isLate(PeerId voter) {

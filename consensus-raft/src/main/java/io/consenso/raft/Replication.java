@@ -9,6 +9,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.parts.CatchUpPace;
 import io.consenso.engine.parts.OldEntries;
+import io.consenso.engine.parts.WitnessPace;
 import io.consenso.spi.Entry;
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,6 +25,7 @@ final class Replication {
     private final Map<PeerId, PeerProgress> peers = new LinkedHashMap<>();
 
     private final OldEntries old;
+    private final WitnessPace witnessPace;
 
     /** When a member without a vote may receive its next entries, if one waits for that. */
     private long wakeAtNanos = Long.MAX_VALUE;
@@ -33,6 +35,7 @@ final class Replication {
         this.node = node;
         long next = node.log().lastIndex() + 1;
         old = new OldEntries(node.options().heartbeatInterval().toNanos(), node.now());
+        witnessPace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
         for (PeerId peer : node.memberships().everyone()) {
             peers.put(peer, new PeerProgress(peer, node.isWitness(peer), node.options(), next, node.now()));
         }
@@ -48,6 +51,7 @@ final class Replication {
         for (PeerProgress peer : peers.values()) {
             if (!membership.contains(peer.peer())) {
                 peer.removedAt(membership.index());
+                witnessPace.forget(peer.peer());
             }
         }
         for (PeerId member : membership.members().keySet()) {
@@ -134,7 +138,7 @@ final class Replication {
 
     /**
      * Returns the last entry that a witness may receive: the last one that all voters with data have stored, except those
-     * that are late. See {@link OldEntries}.
+     * that are late. See {@link OldEntries} and {@link WitnessPace}.
      */
     private long lastForWitnesses() {
         long everywhere = Long.MAX_VALUE;
@@ -144,13 +148,17 @@ final class Replication {
                 .filter(voter -> !node.isWitness(voter))
                 .toList();
         for (PeerId voter : withData) {
-            long stored = voter.equals(node.self())
-                    ? node.log().durableIndex()
-                    : peer(voter).match();
+            boolean isSelf = voter.equals(node.self());
+            long stored = isSelf ? node.log().durableIndex() : peer(voter).match();
+            long heardAt = isSelf ? node.now() : peer(voter).heardAt();
+            witnessPace.stored(voter, stored, node.now());
             anywhere = Math.max(anywhere, stored);
-            everywhere = stored < old.last() ? everywhere : Math.min(everywhere, stored);
+            everywhere =
+                    Math.min(everywhere, stored < old.last() ? witnessPace.limit(voter, heardAt, node.now()) : stored);
         }
-        return Math.min(everywhere, anywhere);
+        long last = Math.min(everywhere, anywhere);
+        witnessPace.released(last, node.now());
+        return last;
     }
 
     long wakeAtNanos() {
@@ -291,6 +299,7 @@ final class Replication {
      */
     void forgotten(PeerId id) {
         PeerProgress lost = peers.get(id);
+        witnessPace.forget(id);
         if (lost != null && !lost.isRemoved()) {
             peers.put(
                     id,

@@ -156,6 +156,61 @@ public abstract class WitnessContract<M> {
         assertThat(second.isLeader()).isTrue();
     }
 
+    /** The leader and the witness alone could commit four times as fast as the other replica writes. */
+    @Test
+    void aSlowReplicaThatIsBehindCatchesUpUnderLoad() {
+        fallBehind();
+        long before = first.commit();
+        for (int i = 0; i < 100; i++) {
+            second.finishWrite();
+            commitUpTo(4);
+        }
+        assertThat(first.commit()).isGreaterThan(before + 50);
+        assertThat(second.disk().lastIndex()).isGreaterThanOrEqualTo(first.commit());
+        first.crash(0);
+        second.diskInstant(true);
+        second.finishWrites();
+        cluster.runUntil(second::isLeader);
+    }
+
+    @Test
+    void aReplicaThatStopsCatchingUpSlowsTheGroupOnlyForAShortTime() {
+        fallBehind();
+        second.finishWrite();
+        commitUpTo(4);
+        second.finishWrite();
+        long before = first.commit();
+        for (int i = 0; i < 50; i++) {
+            commitUpTo(4);
+        }
+        assertThat(first.commit() - before).as("in half an election timeout").isBetween(1L, 4L);
+        cluster.run(3 * timeoutNanos);
+        before = first.commit();
+        commitUpTo(4);
+        assertThat(first.commit()).isEqualTo(before + 4);
+    }
+
+    /** Commits some entries while the disk of the second replica hangs. */
+    private void fallBehind() {
+        second.diskInstant(false);
+        first.propose("a");
+        cluster.runUntil(() -> first.appliedPayloads().contains("a"));
+        for (int i = 0; i < 5; i++) {
+            commitUpTo(4);
+        }
+        cluster.run(timeoutNanos / 4);
+    }
+
+    /** Runs a client with one command in flight for a hundredth of the election timeout. */
+    private void commitUpTo(int commands) {
+        cluster.settle();
+        for (int i = 0; i < commands && first.commit() == first.log().lastIndex(); i++) {
+            first.propose("load");
+            cluster.settle();
+        }
+        cluster.run(timeoutNanos / 100);
+    }
+
     @Test
     void aWitnessIsReplaced() {
         first.propose("a");
