@@ -5,6 +5,7 @@ package io.consenso.spi;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.Closeable;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -58,7 +59,18 @@ public interface Transport extends Closeable {
                 getClass().getName() + " accepts no addresses: it does not implement connect");
     }
 
-    /** Returns the address of a peer or of this process, if it is known. By default, none is. */
+    /**
+     * Sets further addresses at which a peer may be, in place of those of the last call. While there is no connection,
+     * the transport tries them as well as the address of {@link #connect}, which may be among them. Never blocks and
+     * never throws. Ignores addresses that it cannot parse, and peers that are not in {@link #peers}. By default, it
+     * ignores all.
+     */
+    default void setAlternatives(PeerId peer, List<String> addresses) {}
+
+    /**
+     * Returns the address of a peer or of this process, if it is known. If the peer was last found at one of its
+     * alternatives, returns that one. By default, no address is known.
+     */
     default Optional<String> addressOf(PeerId peer) {
         return Optional.empty();
     }

@@ -237,6 +237,18 @@ public abstract class TransportContract {
     }
 
     @Test
+    void uselessAlternativesHarmNothing() throws Exception {
+        Cluster cluster = createAll(A, B);
+        Inbox inbox = Inbox.of(cluster, B, GROUP);
+        Set<PeerId> before = cluster.get(A).peers();
+        cluster.get(A).setAlternatives(B, List.of("", cluster.get(B).address()));
+        cluster.get(A).setAlternatives(B, List.of());
+        cluster.get(A).setAlternatives(UNKNOWN_PEER, List.of(cluster.get(B).address()));
+        assertThat(cluster.get(A).peers()).isEqualTo(before);
+        passMark(cluster, inbox);
+    }
+
+    @Test
     void anAddressThatIsNoneIsRefused() throws Exception {
         Cluster cluster = createAll(A, B);
         Inbox inbox = Inbox.of(cluster, B, GROUP);

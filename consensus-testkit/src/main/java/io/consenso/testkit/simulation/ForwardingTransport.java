@@ -5,6 +5,7 @@ package io.consenso.testkit.simulation;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,6 +36,11 @@ public abstract class ForwardingTransport implements Transport {
     @Override
     public void connect(PeerId peer, String address) {
         transport.connect(peer, address);
+    }
+
+    @Override
+    public void setAlternatives(PeerId peer, List<String> addresses) {
+        transport.setAlternatives(peer, addresses);
     }
 
     @Override

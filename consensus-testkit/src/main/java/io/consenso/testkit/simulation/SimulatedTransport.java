@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,11 @@ final class SimulatedTransport implements Transport {
             throw new IllegalArgumentException("the address of " + peer + " is its id, not '" + address + "'");
         }
         added.add(peer);
+    }
+
+    @Override
+    public Optional<String> addressOf(PeerId peer) {
+        return peers().contains(peer) ? Optional.of(peer.value()) : Optional.empty();
     }
 
     @Override

@@ -3,6 +3,7 @@
 package io.consenso.transport.netty;
 
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,15 +25,21 @@ final class AddressText {
 
     /** Returns the address without resolving the host. Throws {@link IllegalArgumentException} if it is not valid. */
     static InetSocketAddress parse(String text) {
+        return tryParse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "an address must be host:port, with an IPv6 address in brackets and a port of 1 to 65535, but is '"
+                                + text + "'"));
+    }
+
+    /** Returns the address without resolving the host, or empty if it is not valid. */
+    static Optional<InetSocketAddress> tryParse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (matcher.matches()) {
             int port = Integer.parseInt(matcher.group(2));
             if (port >= 1 && port <= PORT_MAX) {
-                return InetSocketAddress.createUnresolved(matcher.group(1), port);
+                return Optional.of(InetSocketAddress.createUnresolved(matcher.group(1), port));
             }
         }
-        throw new IllegalArgumentException(
-                "an address must be host:port, with an IPv6 address in brackets and a port of 1 to 65535, but is '"
-                        + text + "'");
+        return Optional.empty();
     }
 }

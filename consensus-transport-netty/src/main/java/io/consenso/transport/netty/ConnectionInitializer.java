@@ -15,19 +15,24 @@ final class ConnectionInitializer extends ChannelInitializer<SocketChannel> {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private final Endpoint endpoint;
-    private final @Nullable Link dialed;
+    private final @Nullable Dialer dialer;
 
-    ConnectionInitializer(Endpoint endpoint, @Nullable Link dialed) {
+    /** Creates the initializer for incoming connections. */
+    ConnectionInitializer(Endpoint endpoint) {
+        this(endpoint, null);
+    }
+
+    ConnectionInitializer(Endpoint endpoint, @Nullable Dialer dialer) {
         this.endpoint = endpoint;
-        this.dialed = dialed;
+        this.dialer = dialer;
     }
 
     @Override
     protected void initChannel(SocketChannel channel) {
         channel.config().setTcpNoDelay(true).setKeepAlive(true).setWriteBufferWaterMark(WATER_MARK);
         FrameReader reader = new FrameReader();
-        channel.pipeline().addLast(reader, new HandshakeHandler(endpoint, reader, dialed));
-        endpoint.tls().ifPresent(tls -> tls.secure(channel, dialed != null));
+        channel.pipeline().addLast(reader, new HandshakeHandler(endpoint, reader, dialer));
+        endpoint.tls().ifPresent(tls -> tls.secure(channel, dialer != null));
         // Must be the last step: the group closes the channel at once if the transport is closing.
         endpoint.channels().add(channel);
     }

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
@@ -18,7 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one peer connected. A periodic check starts a connection attempt if there is neither a connection nor a pending
+ * Connects to a peer at one address. A periodic check starts an attempt if there is neither a connection nor a pending
  * attempt. The check does not depend on callbacks of earlier attempts, so an error in a callback cannot stop it.
  *
  * <p>Of two peers, the one with the smaller id connects first. If it does not try for some time, it may not know the
@@ -43,17 +44,19 @@ final class Dialer {
     private final Backoff backoff;
     private final long attemptNanosMax;
     private final long silenceNanosMin;
-    private volatile InetSocketAddress wanted;
+    private final InetSocketAddress address;
+    private volatile @Nullable Future<?> checks;
+    private volatile boolean isStopped;
     private volatile boolean isLookingUp;
     private volatile @Nullable List<InetSocketAddress> answer;
 
     // Accessed only on the event loop.
     private final Deque<InetSocketAddress> untried = new ArrayDeque<>();
-    private InetSocketAddress address;
     private List<InetSocketAddress> known;
     private InetSocketAddress latest;
     private InetSocketAddress lastGood;
     private @Nullable Channel channel;
+    private boolean hasBeenUp;
     private long lookupStartedNanos;
     private long lookupNanosMax;
     private long startedNanos = System.nanoTime();
@@ -64,19 +67,19 @@ final class Dialer {
             Link link,
             InetSocketAddress address,
             EventLoops loops,
+            EventLoop loop,
             Resolver resolver,
             Executor lookups) {
         this.endpoint = endpoint;
         this.link = link;
         this.address = address;
-        wanted = address;
-        known = withoutLookup(address);
+        known = address.isUnresolved() ? List.of() : List.of(address);
         latest = address;
         lastGood = address;
         this.resolver = resolver;
         this.lookups = lookups;
         NettyOptions options = endpoint.options();
-        loop = loops.group().next();
+        this.loop = loop;
         bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(loops.client())
@@ -84,7 +87,7 @@ final class Dialer {
                 // failure.
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.max(1, (int)
                         options.idleTimeout().dividedBy(2).toMillis()))
-                .handler(new ConnectionInitializer(endpoint, link));
+                .handler(new ConnectionInitializer(endpoint, this));
         backoff = new Backoff(options.reconnectMin(), options.reconnectMax(), new SplittableRandom());
         attemptNanosMax = options.idleTimeout().plus(options.handshakeTimeout()).toNanos();
         lookupNanosMax = attemptNanosMax;
@@ -93,39 +96,41 @@ final class Dialer {
                 : SILENT_PAUSES * options.reconnectMax().toNanos();
     }
 
-    private static List<InetSocketAddress> withoutLookup(InetSocketAddress address) {
-        return address.isUnresolved() ? List.of() : List.of(address);
-    }
-
-    /** Returns the current address of the peer. Thread-safe. */
-    InetSocketAddress address() {
-        return wanted;
-    }
-
-    /** Sets the address for all further attempts. An existing connection stays open. Thread-safe. */
-    void moveTo(InetSocketAddress newAddress) {
-        wanted = newAddress;
-        link.onNeed();
+    Link link() {
+        return link;
     }
 
     /** Starts the first attempt at once, and the periodic check. */
     void start() {
-        EventLoops.repeat(
+        checks = EventLoops.repeat(
                 loop, this::check, 0, endpoint.options().reconnectMin().toNanos());
+    }
+
+    /** Ends all attempts at the next check. An existing connection stays open. Thread-safe. */
+    void stop() {
+        isStopped = true;
+    }
+
+    /** Records that the handshake of the current attempt has succeeded. Returns the address. Event loop. */
+    String onAccepted() {
+        hasBeenUp = true;
+        return AddressText.format(address);
     }
 
     private void check() {
         if (loop.isShuttingDown()) {
             return;
         }
-        if (!address.equals(wanted)) {
-            forgetAddress();
+        if (isStopped) {
+            end();
+            return;
         }
         long unusedNanosMax = UNUSED_PAUSES * endpoint.options().reconnectMax().toNanos();
         if (isInUse(channel) || !link.isSilent(silenceNanosMin) || link.isUnused(unusedNanosMax)) {
             return;
         }
-        if (link.hasBeenUp()) {
+        if (hasBeenUp) {
+            hasBeenUp = false;
             lastGood = latest;
             untried.clear();
             answer = null;
@@ -135,6 +140,10 @@ final class Dialer {
         List<InetSocketAddress> found = answer;
         if (found != null) {
             answer = null;
+            if (!known.contains(found.get(0))) {
+                // The name has changed, and an attempt at the former address may take long.
+                lastGood = found.get(0);
+            }
             known = found;
             tryKnown();
             connectToNext();
@@ -145,23 +154,14 @@ final class Dialer {
         }
     }
 
-    /** Starts again with the new address of the peer, and ends an attempt to connect to the old one. */
-    private void forgetAddress() {
-        InetSocketAddress next = wanted;
-        known = withoutLookup(next);
-        latest = next;
-        lastGood = next;
-        untried.clear();
-        answer = null;
-        isLookingUp = false;
-        lookupNanosMax = attemptNanosMax;
-        backoff.reset();
-        pauseNanos = 0;
-        if (channel != null && link.connection() == null) {
+    private void end() {
+        if (channel != null && !hasBeenUp) {
             channel.close();
         }
-        // Last, so that the next check repeats all of this after an error.
-        address = next;
+        Future<?> periodic = checks;
+        if (periodic != null) {
+            periodic.cancel(false);
+        }
     }
 
     /**
@@ -216,8 +216,7 @@ final class Dialer {
         isLookingUp = true;
         lookupStartedNanos = System.nanoTime();
         try {
-            InetSocketAddress name = address;
-            lookups.execute(() -> resolve(name));
+            lookups.execute(this::resolve);
         } catch (Throwable t) {
             // No thread could be created, or the transport is closing.
             isLookingUp = false;
@@ -225,14 +224,17 @@ final class Dialer {
         }
     }
 
-    private void resolve(InetSocketAddress name) {
+    private void resolve() {
         try {
-            List<InetSocketAddress> found = List.copyOf(resolver.resolve(name));
-            if (name.equals(wanted)) {
+            List<InetSocketAddress> found = List.copyOf(resolver.resolve(address));
+            if (found.isEmpty() || found.stream().anyMatch(InetSocketAddress::isUnresolved)) {
+                // Netty would resolve it on the event loop.
+                failed("the resolver must return resolved addresses, but returned " + found);
+            } else {
                 answer = found;
             }
         } catch (UnknownHostException e) {
-            failed("unknown host " + name.getHostString());
+            failed("unknown host " + address.getHostString());
         } catch (Throwable t) {
             failed(RateLimitedLog.reason(t));
         } finally {

@@ -30,19 +30,22 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final Endpoint endpoint;
     private final HandshakeRules rules;
     private final FrameReader reader;
+    private final @Nullable Dialer dialer;
     private final @Nullable Link dialed;
     private @Nullable Link accepted;
     private @Nullable PeerId caller;
     private long instance;
+    private String reportedAddress = "";
     private boolean isGreeted;
     private @Nullable Future<?> timeout;
     private boolean isOver;
 
-    /** {@code dialed} is the peer that this process connected to; null for an incoming connection. */
-    HandshakeHandler(Endpoint endpoint, FrameReader reader, @Nullable Link dialed) {
+    /** {@code dialer} has made the connection; null for an incoming one. */
+    HandshakeHandler(Endpoint endpoint, FrameReader reader, @Nullable Dialer dialer) {
         this.endpoint = endpoint;
         this.reader = reader;
-        this.dialed = dialed;
+        this.dialer = dialer;
+        dialed = dialer == null ? null : dialer.link();
         rules = new HandshakeRules(endpoint);
     }
 
@@ -72,6 +75,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (step.hasHello() && !isGreeted) {
             isGreeted = true;
             instance = step.getHello().getInstance();
+            reportedAddress = step.getHello().getAddress();
             onHello(ctx, step.getHello());
         } else if (step.hasVerdict() && step.getVerdict().getRefusal().isEmpty() && accepted != null) {
             onAccepted(ctx, accepted);
@@ -100,7 +104,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         Optional<Link> link = unproved.isPresent() ? Optional.empty() : rules.link(hello);
         if (dialed == null) {
             sendHello(ctx, hello.getFrom());
-            link.ifPresent(Link::onCall);
+            // A caller that looks for another peer at this address may not know the address of this one.
+            if (hello.getTo().equals(endpoint.options().self().value())) {
+                link.ifPresent(Link::onCall);
+            }
         }
         caller = link.map(Link::peer).orElse(null);
         Optional<String> reason = unproved.or(() -> rules.refusalReason(hello, dialed));
@@ -118,6 +125,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     /** Returns the current connection to the peer, or null if there is none or this one replaces it. */
     private @Nullable Connection connectionToKeep(Link link) {
         Connection other = link.connection();
+        if (other != null && other.isDialed() && dialed != null) {
+            // Two addresses lead to the peer.
+            return other;
+        }
         return other == null || other.isReplacedBy(instance, endpoint.isPreferred(link.peer(), dialed != null))
                 ? null
                 : other;
@@ -195,6 +206,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 .info(
                         "open " + link.peer(),
                         "connected to " + link.peer() + " at " + ctx.channel().remoteAddress());
+        link.foundAt(dialer == null ? reportedAddress : dialer.onAccepted());
         if (!link.attach(connection)) {
             // At the same moment, another process with the same id has connected, or a preferred connection was made.
             // In the first case, the next attempt is refused with a reason.

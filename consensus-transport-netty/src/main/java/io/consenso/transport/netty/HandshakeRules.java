@@ -4,6 +4,7 @@ package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
 import io.consenso.transport.netty.proto.Hello;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class HandshakeRules {
                 .setTo(peer)
                 .setInstance(endpoint.instance())
                 .setClient(options.isClient())
+                .setAddress(AddressText.format(Objects.requireNonNull(options.peers().get(options.self()))))
                 .build();
     }
 

@@ -18,7 +18,7 @@ final class Link {
     private final Kind kind;
     private final Receivers receivers;
     private volatile @Nullable Connection current;
-    private volatile boolean hasBeenUp;
+    private volatile String lastAddress = "";
     private volatile long contactNanos = System.nanoTime();
     private volatile long neededNanos = System.nanoTime();
 
@@ -65,7 +65,6 @@ final class Link {
         if (stale != null && !stale.isReplacedBy(connection.instance(), connection.isPreferred())) {
             return false;
         }
-        hasBeenUp |= connection.isDialed();
         current = connection;
         if (stale != null) {
             stale.close();
@@ -95,14 +94,14 @@ final class Link {
         return current == null && System.nanoTime() - contactNanos >= nanos;
     }
 
-    /**
-     * Returns whether a connection that this process made was attached since the last call. Must not be called
-     * concurrently.
-     */
-    boolean hasBeenUp() {
-        boolean answer = hasBeenUp;
-        hasBeenUp = false;
-        return answer;
+    /** Records the address at which this process has reached the peer, or which the peer has reported. */
+    void foundAt(String address) {
+        lastAddress = address;
+    }
+
+    /** Returns the address of the last call of {@link #foundAt}; an empty string before the first one. */
+    String lastAddress() {
+        return lastAddress;
     }
 
     /** Removes the connection and notifies the receivers. Returns false if it was not the current connection. */

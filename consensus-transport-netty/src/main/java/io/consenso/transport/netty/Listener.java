@@ -32,7 +32,7 @@ final class Listener {
                         endpoint.channels().add(channel);
                     }
                 })
-                .childHandler(new ConnectionInitializer(endpoint, null))
+                .childHandler(new ConnectionInitializer(endpoint))
                 .bind(address)
                 .awaitUninterruptibly();
         if (!binding.isSuccess()) {

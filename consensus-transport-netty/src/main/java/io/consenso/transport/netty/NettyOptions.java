@@ -149,6 +149,10 @@ public final class NettyOptions {
         return set.tls;
     }
 
+    public Optional<Resolver> resolver() {
+        return set.resolver;
+    }
+
     /** @deprecated Use {@link #builder}. */
     @Deprecated
     public static NettyOptions of(PeerId self, Map<PeerId, InetSocketAddress> peers) {
@@ -220,6 +224,7 @@ public final class NettyOptions {
         private Duration polling = Duration.ofNanos(200_000);
         private boolean isClient;
         private Optional<TlsOptions> tls = Optional.empty();
+        private Optional<Resolver> resolver = Optional.empty();
 
         private Builder(PeerId self, Map<PeerId, InetSocketAddress> peers) {
             InetSocketAddress address = peers.get(self);
@@ -308,6 +313,15 @@ public final class NettyOptions {
         /** Encrypts and authenticates all connections. Set it on all members and clients. Default: plain TCP. */
         public Builder tls(TlsOptions files) {
             tls = Optional.of(files);
+            return this;
+        }
+
+        /**
+         * Sets what resolves the addresses of the peers, for example with a service registry. It does not resolve the
+         * address of {@link #listen}. Default: none, which selects {@link Resolver#SYSTEM}.
+         */
+        public Builder resolver(Resolver own) {
+            resolver = Optional.of(own);
             return this;
         }
 

@@ -8,6 +8,7 @@ import io.consenso.spi.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
@@ -54,7 +55,7 @@ public final class NettyTransport implements Transport {
     private final Resolver resolver;
     private final ExecutorService lookups;
     private final Optional<Channel> listener;
-    private final ConcurrentMap<PeerId, Dialer> dialers = new ConcurrentHashMap<>();
+    private final ConcurrentMap<PeerId, Route> routes = new ConcurrentHashMap<>();
 
     private NettyTransport(Endpoint endpoint, EventLoops loops, Resolver resolver, Optional<Channel> listener) {
         this.endpoint = endpoint;
@@ -88,7 +89,7 @@ public final class NettyTransport implements Transport {
         NettyVersions.check(
                 NettyTransport.class.getClassLoader(),
                 mixed -> new RateLimitedLog(options.self()).warn("versions", mixed));
-        return bind(options, Resolver.SYSTEM);
+        return bind(options, options.resolver().orElse(Resolver.SYSTEM));
     }
 
     static NettyTransport bind(NettyOptions options, Resolver resolver) throws IOException {
@@ -137,16 +138,14 @@ public final class NettyTransport implements Transport {
         if (peer.equals(self())) {
             return;
         }
-        Dialer dialer = dialers.computeIfAbsent(peer, added -> startDialer(added, address));
-        if (!AddressText.format(dialer.address()).equals(AddressText.format(address))) {
-            dialer.moveTo(address);
-        }
+        routes.computeIfAbsent(peer, added -> newRoute(added, address)).moveTo(address);
     }
 
-    private Dialer startDialer(PeerId peer, InetSocketAddress address) {
-        Dialer dialer = new Dialer(endpoint, endpoint.link(peer), address, loops, resolver, lookups);
-        dialer.start();
-        return dialer;
+    /** All dialers of a peer share an event loop, so that a handshake sees the connection of another one. */
+    private Route newRoute(PeerId peer, InetSocketAddress address) {
+        Link link = endpoint.link(peer);
+        EventLoop loop = loops.group().next();
+        return new Route(link, address, each -> new Dialer(endpoint, link, each, loops, loop, resolver, lookups));
     }
 
     @Override
@@ -168,7 +167,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public Set<PeerId> peers() {
-        Set<PeerId> peers = new HashSet<>(dialers.keySet());
+        Set<PeerId> peers = new HashSet<>(routes.keySet());
         peers.add(self());
         return Set.copyOf(peers);
     }
@@ -184,10 +183,24 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public void setAlternatives(PeerId peer, List<String> addresses) {
+        Route route = routes.get(peer);
+        try {
+            if (route != null) {
+                route.setAlternatives(addresses.stream()
+                        .flatMap(text -> AddressText.tryParse(text).stream())
+                        .toList());
+            }
+        } catch (RejectedExecutionException e) {
+            // The transport is closed.
+        }
+    }
+
+    @Override
     public Optional<String> addressOf(PeerId peer) {
         return peer.equals(self())
                 ? Optional.of(address())
-                : Optional.ofNullable(dialers.get(peer)).map(dialer -> AddressText.format(dialer.address()));
+                : Optional.ofNullable(routes.get(peer)).map(Route::address);
     }
 
     /** Returns false for a client whose certificate is not that of an administrator. */

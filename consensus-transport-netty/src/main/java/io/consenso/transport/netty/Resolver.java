@@ -2,24 +2,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** Resolves the configured address of a peer to the addresses to connect to. May block. */
+/**
+ * Resolves the address of a peer to the addresses to connect to. Set it with {@link NettyOptions.Builder#resolver}.
+ *
+ * <p>While a peer is not connected, the transport calls it several times per second. It may block, because each call
+ * has a thread of its own, so it must be thread-safe. If it throws or hangs, the transport uses its last result.
+ */
 @FunctionalInterface
-interface Resolver {
+public interface Resolver {
     /**
-     * Resolves the host name with the JDK, even if the configured address is already resolved, because the peer may
-     * have a new address. The JDK caches a result for about 30 seconds (security property
-     * {@code networkaddress.cache.ttl}).
+     * Reads the hosts file and asks the name servers of {@code /etc/resolv.conf}, and keeps a result for half a second.
+     * So it sees a changed name although the JDK caches the old one. It also returns what the JDK knows about a name
+     * that is not in the hosts file. It changes no setting of the JVM.
      */
-    Resolver SYSTEM = address -> Stream.of(InetAddress.getAllByName(address.getHostString()))
-            .map(each -> new InetSocketAddress(each, address.getPort()))
-            .toList();
+    Resolver SYSTEM = SystemResolver.create();
 
-    /** Returns at least one address, with the preferred one first. */
+    /**
+     * Returns at least one resolved address, with the preferred one first. The ports may differ from the given one.
+     *
+     * @param address the address of a peer; use {@link InetSocketAddress#getHostString}, because an IP address in it
+     *     may be outdated
+     */
     List<InetSocketAddress> resolve(InetSocketAddress address) throws UnknownHostException;
 }

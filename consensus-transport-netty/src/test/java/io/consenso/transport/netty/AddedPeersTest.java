@@ -103,6 +103,72 @@ class AddedPeersTest {
         }
     }
 
+    @Test
+    void anAlternativeIsTriedWhileTheMainAddressIsSilent() throws IOException {
+        InetSocketAddress old = cluster.address(B);
+        try (ServerSocket silent = new ServerSocket(old.getPort(), 5, old.getAddress());
+                NettyTransport b = startElsewhere(B)) {
+            NettyTransport a = cluster.start(
+                    A,
+                    options -> quick(options).toBuilder()
+                            .handshakeTimeout(Duration.ofHours(1))
+                            .build());
+            silent.accept();
+            a.setAlternatives(B, List.of("no address", b.address()));
+            requireConnected(a, b);
+            assertThat(a.addressOf(B)).contains(b.address());
+
+            a.setAlternatives(B, List.of());
+            requireArrives(a, b);
+            assertThat(a.addressOf(B)).contains(AddressText.format(old));
+        }
+    }
+
+    @Test
+    void theCalledPeerReturnsTheAddressThatTheCallerHasConfirmed() throws IOException {
+        NettyTransport b = cluster.startAlone(B, options -> options);
+        NettyTransport a = cluster.start(A, AddedPeersTest::quick);
+        requireConnected(a, b);
+        String unused = AddressText.format(new Cluster(List.of(A)).address(A));
+        b.connect(A, unused);
+        assertThat(b.addressOf(A)).contains(unused);
+        b.setAlternatives(A, List.of(a.address()));
+        assertThat(b.addressOf(A)).contains(a.address());
+    }
+
+    @Test
+    void ofTwoAddressesThatWorkTheFirstConnectionStays() throws IOException {
+        InetSocketAddress main = cluster.address(B);
+        try (ServerSocket first = new ServerSocket(main.getPort(), 5, main.getAddress());
+                ServerSocket second = new ServerSocket(0, 5, main.getAddress())) {
+            NettyTransport a = cluster.start(A, AddedPeersTest::quick);
+            a.setAlternatives(B, List.of(AddressText.format(main.getHostString(), second.getLocalPort())));
+            Await.sure("both attempts", () -> a.sockets() == 2);
+            try (FakePeer kept = FakePeer.accepted(first, "b", "a")) {
+                Await.sure("connected", () -> a.isConnected(B));
+                try (FakePeer late = new FakePeer(second.accept())) {
+                    late.magic().hello(WireFormat.VERSION, "default", "b", "a");
+                    late.awaitClosed();
+                }
+                a.send("g", B, Frame.of(MARK));
+                assertThat(kept.nextFrame().payload()).isEqualTo(MARK);
+            }
+        }
+    }
+
+    @Test
+    void aCallerThatLooksForAnotherPeerIsStillDialed() throws IOException {
+        NettyTransport a = cluster.startAlone(A, AddedPeersTest::hasty);
+        NettyTransport b = cluster.start(B, options -> options.toBuilder()
+                .reconnect(Duration.ofMillis(1), Duration.ofMillis(30))
+                .build());
+        a.connect(PeerId.of("c"), b.address());
+        Await.sure("connected", () -> {
+            a.send("g", PeerId.of("c"), Frame.of(MARK));
+            return b.isConnected(A);
+        });
+    }
+
     /** The peer with the smaller id has made a connection, and then the other one connects too. */
     @Test
     void ofTwoConnectionsTheOneOfTheSmallerIdStays() throws IOException {

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,7 @@ class ReconnectTest {
             lookup.run();
         };
         try {
-            new Dialer(endpoint, link, cluster.address(B), loops, Resolver.SYSTEM, failsOnce).start();
+            new Dialer(endpoint, link, cluster.address(B), loops, loops.group().next(), Resolver.SYSTEM, failsOnce).start();
             Await.sure("the failure", () -> lookups.get() >= 2);
             cluster.startAlone(B, ReconnectTest::quick);
             Await.sure("connected", () -> link.connection() != null);
@@ -207,6 +208,42 @@ class ReconnectTest {
         cluster.transports.put(A, NettyTransport.bind(quick(optionsWithNameOfB()), name -> found));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
+    }
+
+    /** The former address accepts connections and never answers, so an attempt there would not end. */
+    @Test
+    @SuppressWarnings("try") // it only has to be open
+    void theNewAddressOfANameIsTriedBeforeTheLastGoodOne() throws IOException {
+        InetSocketAddress former = cluster.address(B);
+        AtomicReference<List<InetSocketAddress>> found = new AtomicReference<>(List.of(former));
+        NettyTransport b = cluster.startAlone(B, ReconnectTest::quick);
+        NettyTransport a = NettyTransport.bind(quick(optionsWithNameOfB()).toBuilder()
+                .handshakeTimeout(Duration.ofHours(1))
+                .reconnect(Duration.ofMillis(50), Duration.ofHours(1))
+                .resolver(name -> found.get())
+                .build());
+        cluster.transports.put(A, a);
+        cluster.awaitConnected();
+        try (Cluster moved = new Cluster(List.of(B))) {
+            NettyTransport movedB = moved.startAlone(B, ReconnectTest::quick);
+            found.set(List.of(moved.address(B), former));
+            b.close();
+            try (ServerSocket silent = new ServerSocket(former.getPort(), 5, former.getAddress())) {
+                Await.sure("connected", () -> movedB.isConnected(A));
+            }
+        }
+    }
+
+    @Test
+    void anUnresolvedAddressFromAResolverIsReported() throws IOException {
+        try (LogCapture log = new LogCapture()) {
+            InetSocketAddress unresolved = InetSocketAddress.createUnresolved(
+                    "127.0.0.1", cluster.address(B).getPort());
+            cluster.start(A, options -> options.toBuilder()
+                    .resolver(name -> List.of(unresolved))
+                    .build());
+            Await.sure("the line", () -> log.infos("a").toString().contains("must return resolved addresses"));
+        }
     }
 
     @Test

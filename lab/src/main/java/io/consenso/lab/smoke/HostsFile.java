@@ -31,9 +31,9 @@ final class HostsFile {
         pointTo(answers);
     }
 
-    /** Returns JVM options that use this file and disable the cache for names. */
+    /** Returns JVM options that use this file. */
     String javaOptions() {
-        return "-Djdk.net.hosts.file=" + link + " -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0";
+        return "-Djdk.net.hosts.file=" + link;
     }
 
     /** Makes all further lookups hang. Call this only once. */

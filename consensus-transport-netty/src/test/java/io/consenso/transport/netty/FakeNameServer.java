@@ -1,0 +1,111 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A DNS server on loopback that answers queries for addresses (RFC 1035, section 4). */
+final class FakeNameServer implements AutoCloseable {
+    private static final int HEADER_BYTES = 12;
+    private static final short TYPE_A = 1;
+    private static final short TYPE_CNAME = 5;
+    private static final short TYPE_AAAA = 28;
+    private static final int ANSWER_FLAGS = 0x8180;
+    private static final int SERVER_FAILURE = 2;
+    private static final int NO_SUCH_NAME = 3;
+
+    /** The IP addresses of each name. */
+    final Map<String, List<String>> names = new ConcurrentHashMap<>();
+
+    /** Names whose answers begin with a CNAME record. */
+    final Set<String> aliases = ConcurrentHashMap.newKeySet();
+
+    /** Names for which the server reports a failure. */
+    final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+    /** The names in the queries for IPv4 addresses. */
+    final List<String> asked = new CopyOnWriteArrayList<>();
+
+    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
+
+    FakeNameServer() throws IOException {
+        Thread thread = new Thread(this::serve, "name-server");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    int port() {
+        return socket.getLocalPort();
+    }
+
+    private void serve() {
+        try {
+            while (true) {
+                DatagramPacket query = new DatagramPacket(new byte[512], 512);
+                socket.receive(query);
+                ByteBuffer answer = answer(ByteBuffer.wrap(query.getData()));
+                socket.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
+            }
+        } catch (IOException e) {
+            // The server is closed.
+        }
+    }
+
+    /** Turns the query into its answer. */
+    private ByteBuffer answer(ByteBuffer message) throws IOException {
+        String name = readName(message.position(HEADER_BYTES));
+        short type = message.getShort();
+        short recordClass = message.getShort();
+        if (type == TYPE_A) {
+            asked.add(name);
+        }
+        int count = 0;
+        int owner = HEADER_BYTES;
+        if (aliases.contains(name)) {
+            byte[] target = {1, 'x', 0};
+            putRecord(message, owner, TYPE_CNAME, recordClass, target);
+            owner = message.position() - target.length;
+            count++;
+        }
+        for (String text : names.getOrDefault(name, List.of())) {
+            if (type == (text.contains(":") ? TYPE_AAAA : TYPE_A)) {
+                putRecord(message, owner, type, recordClass, InetAddress.getByName(text).getAddress());
+                count++;
+            }
+        }
+        int code = failing.contains(name) ? SERVER_FAILURE : names.containsKey(name) ? 0 : NO_SUCH_NAME;
+        return message.putShort(2, (short) (ANSWER_FLAGS | code)).putShort(6, (short) count);
+    }
+
+    private static void putRecord(ByteBuffer message, int ownerAt, short type, short recordClass, byte[] data) {
+        int secondsToLive = 30;
+        message.putShort((short) (0xC000 | ownerAt)).putShort(type).putShort(recordClass);
+        message.putInt(secondsToLive).putShort((short) data.length).put(data);
+    }
+
+    private static String readName(ByteBuffer message) {
+        List<String> labels = new ArrayList<>();
+        for (int length = message.get(); length > 0; length = message.get()) {
+            byte[] label = new byte[length];
+            message.get(label);
+            labels.add(new String(label, StandardCharsets.US_ASCII));
+        }
+        return String.join(".", labels);
+    }
+
+    @Override
+    public void close() {
+        socket.close();
+    }
+}
