@@ -27,6 +27,9 @@ final class BorrowedParts {
      */
     private static final Map<Storage, WeakReference<Users>> USERS = new WeakHashMap<>();
 
+    /** The replicas of a transport share its addresses. Guards itself. */
+    private static final Map<Transport, WeakReference<AddressBook>> BOOKS = new WeakHashMap<>();
+
     @Nullable
     PeerId self;
 
@@ -50,10 +53,22 @@ final class BorrowedParts {
         Storage store = required(storage, "storage");
         Loan loan = new Loan(join(store, group), group);
         try {
-            return start.on(Node.borrowing(peer, carrier, store, host, loan.users.log(), loan::end));
+            return start.on(Node.borrowing(addresses(peer, carrier), store, host, loan.users.log(), loan::end));
         } catch (Throwable t) {
             loan.end();
             throw t;
+        }
+    }
+
+    private static AddressBook addresses(PeerId peer, Transport carrier) {
+        synchronized (BOOKS) {
+            WeakReference<AddressBook> known = BOOKS.get(carrier);
+            AddressBook book = known == null ? null : known.get();
+            if (book == null || !book.self().equals(peer)) {
+                book = new AddressBook(peer, carrier);
+                BOOKS.put(carrier, new WeakReference<>(book));
+            }
+            return book;
         }
     }
 

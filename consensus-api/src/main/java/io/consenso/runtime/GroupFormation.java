@@ -50,6 +50,7 @@ final class GroupFormation {
     private final StoredState stored;
     private final GroupSetup<?> setup;
     private final FrameSender frames;
+    private final MemberAddresses addresses;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
 
@@ -110,6 +111,7 @@ final class GroupFormation {
         this.setup = setup;
         this.beforeReplaced = beforeReplaced;
         this.onReplaced = onReplaced;
+        addresses = new MemberAddresses(parts);
         joinIfConfirmed();
     }
 
@@ -154,7 +156,7 @@ final class GroupFormation {
 
     /**
      * Sets the members according to the log. Introduces this replica to the members that it does not know yet, and
-     * connects to their addresses.
+     * reports their addresses to the node.
      */
     void follow(Membership members) {
         stored.follow(parts.self(), members);
@@ -164,23 +166,9 @@ final class GroupFormation {
                             ? parts.self() + " was started as a witness, but the group has added it as a full member"
                             : parts.self() + " is a witness of this group; start it with witnesses");
         }
-        try {
-            connect(members);
-        } catch (IllegalArgumentException e) {
-            // The leader's transport has accepted the address. Stopping here would stop the whole group.
-            LOG.error("{}: cannot connect to a member", parts.name(), e);
-        }
+        addresses.follow(members);
         withdraw(members.members().keySet());
         introduceAgain();
-    }
-
-    /** Connects to the members' addresses. Throws {@link IllegalArgumentException} if one of them is invalid. */
-    void connect(Membership members) {
-        members.members().forEach((peer, member) -> {
-            if (!member.address().isEmpty()) {
-                parts.transport().connect(peer, member.address());
-            }
-        });
     }
 
     /**
@@ -225,6 +213,7 @@ final class GroupFormation {
      * Sends an introduction to each peer whose reply is missing, if it is time. Returns when to call this method again.
      */
     long introduce(long nowNanos) {
+        addresses.start();
         if (isComplete) {
             return Long.MAX_VALUE;
         }
@@ -253,7 +242,7 @@ final class GroupFormation {
         Set<PeerId> others = new TreeSet<>(invited.keySet());
         others.addAll(unlisted);
         for (PeerId peer : isMember() ? stored.peersWith(others) : founders()) {
-            if (!peer.equals(parts.self()) && !hasAnswered(peer)) {
+            if (!peer.equals(parts.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
                 missing.add(peer);
             }
         }
@@ -305,7 +294,8 @@ final class GroupFormation {
                 .setMember(isMember())
                 .setMembershipIndex(stored.membershipIndex())
                 .setReplacedStorageId(replacedStorageId)
-                .setInvitation(number);
+                .setInvitation(number)
+                .putAllAddresses(addresses.toSend());
         group().ifPresent(introduction::setGroup);
         return Frame.of(Headers.encode(introduction.build()));
     }
@@ -404,6 +394,7 @@ final class GroupFormation {
             if (!invited.containsKey(from)) {
                 stored.learn(from, storageId);
             }
+            addresses.onIntroduction(from, introduction.getAddressesMap());
             toConfirm.put(from, introduction.getInvitation());
             sendHelloOnce(from);
         } else {
@@ -460,6 +451,7 @@ final class GroupFormation {
             return;
         }
         stored.learn(from, storageId);
+        addresses.onIntroduction(from, introduction.getAddressesMap());
         invited.replace(from, storageId);
         confirmed.add(from);
         if (introduction.getMember() && !isOther(from, storageId)) {

@@ -57,6 +57,7 @@ final class MembershipRequests {
         private boolean isSubmitted;
         private Optional<String> refusal = Optional.empty();
         private boolean isBegun;
+        private Runnable withdrawAddresses = () -> {};
 
         /**
          * Creates a request.
@@ -149,7 +150,7 @@ final class MembershipRequests {
             return;
         }
         try {
-            formation.connect(request.requested);
+            request.withdrawAddresses = parts.node().addresses().offer(request.requested);
             added(request, progress).forEach(formation::invite);
             request.returning.ifPresent(formation::invite);
             // A voter may have failed a moment ago.
@@ -237,6 +238,7 @@ final class MembershipRequests {
         Membership members = progress.membership();
         boolean isWanted = leadsTo(members, request.requested);
         if (isWanted && members.change().isEmpty() && members.index() <= progress.commitIndex()) {
+            request.withdrawAddresses.run();
             parts.callbacks().complete(() -> request.future.complete(members));
             return true;
         }
@@ -245,6 +247,7 @@ final class MembershipRequests {
         Optional<ConsensusException> failure =
                 request.isBegun ? failureAfterBegin(isWanted, age) : failureBeforeBegin(request, progress, age);
         failure.ifPresent(reason -> {
+            request.withdrawAddresses.run();
             formation.withdraw(request.requested.members().keySet());
             request.returning.map(Set::of).ifPresent(formation::withdraw);
             parts.callbacks().fail(request.future, reason);
@@ -312,6 +315,7 @@ final class MembershipRequests {
             open = List.copyOf(requests);
             requests.clear();
         }
+        open.forEach(request -> request.withdrawAddresses.run());
         open.forEach(request -> parts.callbacks().fail(request.future, reason));
     }
 }

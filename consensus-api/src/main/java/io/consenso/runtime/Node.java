@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One process of a cluster. A node owns the network connections and the storage of the process. The replicas of all its
- * groups share them.
+ * One process of a cluster. A node owns the network connections, the addresses of the peers, and the storage. The
+ * replicas of all its groups share them.
  *
  * <pre>{@code
  * try (Node node = Node.start(NettyTransport.bind(self, addresses), RocksStorage.at(directory));
@@ -35,6 +35,7 @@ public final class Node implements AutoCloseable {
 
     private final PeerId self;
     private final Transport transport;
+    private final AddressBook addresses;
     private final Storage storage;
     private final Host host;
     private final LogLane log;
@@ -48,9 +49,10 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(PeerId self, Transport transport, Storage storage, Host host, LogLane log, Closeable shared) {
-        this.self = self;
-        this.transport = transport;
+    private Node(AddressBook addresses, Storage storage, Host host, LogLane log, Closeable shared) {
+        this.addresses = addresses;
+        self = addresses.self();
+        transport = addresses.transport();
         this.storage = storage;
         this.host = host;
         this.log = log;
@@ -58,8 +60,8 @@ public final class Node implements AutoCloseable {
     }
 
     /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
-    static Node borrowing(PeerId self, Transport transport, Storage storage, Host host, LogLane log, Closeable loan) {
-        Node node = new Node(self, transport, storage, host, log, loan);
+    static Node borrowing(AddressBook addresses, Storage storage, Host host, LogLane log, Closeable loan) {
+        Node node = new Node(addresses, storage, host, log, loan);
         node.replicasClosed = true;
         return node;
     }
@@ -80,7 +82,7 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            return new Node(self, transport, opened, host, log, () -> {
+            return new Node(new AddressBook(self, transport), opened, host, log, () -> {
                 try (opened) {
                     transport.close();
                     log.close();
@@ -174,6 +176,7 @@ public final class Node implements AutoCloseable {
     }
 
     void release(String group) {
+        addresses.forget(group);
         synchronized (this) {
             groups.remove(group);
             if (!replicasClosed || !groups.isEmpty()) {
@@ -189,6 +192,10 @@ public final class Node implements AutoCloseable {
 
     Transport transport() {
         return transport;
+    }
+
+    AddressBook addresses() {
+        return addresses;
     }
 
     Storage storage() {

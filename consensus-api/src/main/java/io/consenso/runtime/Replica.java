@@ -556,6 +556,7 @@ public final class Replica implements AutoCloseable {
         private final BorrowedParts borrowed = new BorrowedParts();
         private String group = "default";
         private Collection<PeerId> voters = List.of();
+        private boolean hasDefaultVoters;
         private @Nullable EngineFactory<?> engine;
         private @Nullable ReplicatedState state;
         private ReplicaOptions options = ReplicaOptions.defaults();
@@ -568,7 +569,8 @@ public final class Replica implements AutoCloseable {
         Builder(Node node, String group) {
             owner = node;
             this.group = group;
-            voters = node.transport().peers();
+            voters = node.addresses().configuredPeers();
+            hasDefaultVoters = true;
         }
 
         private Builder() {
@@ -576,12 +578,15 @@ public final class Replica implements AutoCloseable {
         }
 
         /**
-         * Sets the members of the group, the same on all of them and at every start. Default: {@link
-         * Transport#peers()}. A new group is formed when all members have been started and have reached each other.
-         * After that, a replica does not start with other members.
+         * Sets the members that form the group, the same on all of them and at every start. A new group is formed when
+         * all of them have been started and have reached each other. After that, a replica does not start with others.
+         *
+         * <p>Default: for a new group, the peers that the application has given to the transport, and this process.
+         * Peers that have only joined another group are not among them. For a stored group, the members that formed it.
          */
         public Builder voters(Collection<PeerId> peers) {
             voters = List.copyOf(peers);
+            hasDefaultVoters = false;
             return this;
         }
 
@@ -718,16 +723,15 @@ public final class Replica implements AutoCloseable {
         }
 
         private Replica startOn(Node node) throws IOException {
-            GroupSetup<?> setup = new GroupSetup<>(
-                    joins ? Optional.empty() : Optional.of(founders(node)),
-                    required(engine, "engine"),
-                    witnesses.contains(node.self())
-                            ? new Replication.Witness()
-                            : Replication.of(required(state, "stateMachine")));
+            EngineFactory<?> protocol = required(engine, "engine");
+            Replication replication = witnesses.contains(node.self())
+                    ? new Replication.Witness()
+                    : Replication.of(required(state, "stateMachine"));
             node.acquire(group);
             Replica replica;
             try {
-                replica = new Replica(parts(node), setup);
+                Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
+                replica = new Replica(parts(node), new GroupSetup<>(founders, protocol, replication));
             } catch (Throwable t) {
                 node.release(group);
                 throw t;
@@ -736,8 +740,18 @@ public final class Replica implements AutoCloseable {
             return replica;
         }
 
-        private Membership founders(Node node) {
-            Membership membership = Membership.of(voters, witnesses);
+        private Collection<PeerId> storedOrGivenVoters(Node node, EngineFactory<?> protocol) throws IOException {
+            if (!hasDefaultVoters) {
+                return voters;
+            }
+            Storage storage = node.storage();
+            Optional<Membership> stored =
+                    new StoredState(storage.log(group).hardState(), storage.storageId(), protocol.name()).founders();
+            return stored.isPresent() ? stored.get().voters() : voters;
+        }
+
+        private Membership founders(Node node, EngineFactory<?> protocol) throws IOException {
+            Membership membership = Membership.of(storedOrGivenVoters(node, protocol), witnesses);
             if (!membership.contains(node.self())) {
                 throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
             }

@@ -32,7 +32,8 @@ final class HandshakeRules {
                 .setTo(peer)
                 .setInstance(endpoint.instance())
                 .setClient(options.isClient())
-                .setAddress(AddressText.format(Objects.requireNonNull(options.peers().get(options.self()))))
+                .setAddress(AddressText.format(
+                        Objects.requireNonNull(options.peers().get(options.self()))))
                 .build();
     }
 

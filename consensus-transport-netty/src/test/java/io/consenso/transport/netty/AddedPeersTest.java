@@ -159,9 +159,11 @@ class AddedPeersTest {
     @Test
     void aCallerThatLooksForAnotherPeerIsStillDialed() throws IOException {
         NettyTransport a = cluster.startAlone(A, AddedPeersTest::hasty);
-        NettyTransport b = cluster.start(B, options -> options.toBuilder()
-                .reconnect(Duration.ofMillis(1), Duration.ofMillis(30))
-                .build());
+        NettyTransport b = cluster.start(
+                B,
+                options -> options.toBuilder()
+                        .reconnect(Duration.ofMillis(1), Duration.ofMillis(30))
+                        .build());
         a.connect(PeerId.of("c"), b.address());
         Await.sure("connected", () -> {
             a.send("g", PeerId.of("c"), Frame.of(MARK));

@@ -80,7 +80,12 @@ final class FakeNameServer implements AutoCloseable {
         }
         for (String text : names.getOrDefault(name, List.of())) {
             if (type == (text.contains(":") ? TYPE_AAAA : TYPE_A)) {
-                putRecord(message, owner, type, recordClass, InetAddress.getByName(text).getAddress());
+                putRecord(
+                        message,
+                        owner,
+                        type,
+                        recordClass,
+                        InetAddress.getByName(text).getAddress());
                 count++;
             }
         }

@@ -140,7 +140,8 @@ class ReconnectTest {
             lookup.run();
         };
         try {
-            new Dialer(endpoint, link, cluster.address(B), loops, loops.group().next(), Resolver.SYSTEM, failsOnce).start();
+            new Dialer(endpoint, link, cluster.address(B), loops, loops.group().next(), Resolver.SYSTEM, failsOnce)
+                    .start();
             Await.sure("the failure", () -> lookups.get() >= 2);
             cluster.startAlone(B, ReconnectTest::quick);
             Await.sure("connected", () -> link.connection() != null);
@@ -239,9 +240,11 @@ class ReconnectTest {
         try (LogCapture log = new LogCapture()) {
             InetSocketAddress unresolved = InetSocketAddress.createUnresolved(
                     "127.0.0.1", cluster.address(B).getPort());
-            cluster.start(A, options -> options.toBuilder()
-                    .resolver(name -> List.of(unresolved))
-                    .build());
+            cluster.start(
+                    A,
+                    options -> options.toBuilder()
+                            .resolver(name -> List.of(unresolved))
+                            .build());
             Await.sure("the line", () -> log.infos("a").toString().contains("must return resolved addresses"));
         }
     }

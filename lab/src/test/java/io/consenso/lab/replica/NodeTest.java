@@ -251,7 +251,10 @@ class NodeTest extends EngineTest {
 
         @Override
         public Log log(String group) {
-            process.takes(logTakes);
+            // Only the first call opens the log.
+            Duration takes = logTakes;
+            logTakes = Duration.ZERO;
+            process.takes(takes);
             if (failure != null) {
                 throw failure;
             }

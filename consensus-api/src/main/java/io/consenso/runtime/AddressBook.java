@@ -1,0 +1,116 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.spi.Transport;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Owns the addresses of the peers of one node. Groups report what they know, and only this class gives addresses to the
+ * transport. So no group can take an address away from another one. {@link PeerAddress} selects them. Thread-safe.
+ */
+final class AddressBook {
+    private final PeerId self;
+    private final Transport transport;
+
+    // Guarded by this.
+    private final Map<PeerId, PeerAddress> peers = new HashMap<>();
+
+    /** The other members of each running group, with their stored address or an empty string. */
+    private final Map<String, Map<PeerId, String>> groups = new HashMap<>();
+
+    AddressBook(PeerId self, Transport transport) {
+        this.self = self;
+        this.transport = transport;
+    }
+
+    PeerId self() {
+        return self;
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    /** Returns this process and the peers that the application has given to the transport. */
+    synchronized Set<PeerId> configuredPeers() {
+        return transport.peers().stream()
+                .filter(id -> !peers.containsKey(id) || !peer(id).isLearned())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Replaces the members of a group. */
+    synchronized void follow(String group, Membership members) {
+        Map<PeerId, String> now = addressesIn(members);
+        now.remove(self);
+        // First add, so that an address which stays is never without a group.
+        now.forEach((id, address) -> peer(id).addStored(group, address));
+        Map<PeerId, String> before = groups.put(group, now);
+        if (before != null) {
+            before.forEach((id, address) -> peer(id).removeStored(address, now.getOrDefault(id, "")));
+        }
+    }
+
+    /** Forgets the members of a group whose replica has ended. */
+    synchronized void forget(String group) {
+        Map<PeerId, String> before = groups.remove(group);
+        if (before != null) {
+            before.forEach((id, address) -> peer(id).removeStored(address, ""));
+        }
+    }
+
+    /**
+     * Tries the addresses of a requested change, too, until the returned action is run once. Throws {@link
+     * IllegalArgumentException} if one of them is invalid.
+     */
+    synchronized Runnable offer(Membership requested) {
+        Map<PeerId, String> offered = new TreeMap<>();
+        try {
+            addressesIn(requested).forEach((id, address) -> {
+                if (!address.isEmpty() && id.equals(self)) {
+                    // This only checks the address.
+                    transport.connect(id, address);
+                } else if (!address.isEmpty()) {
+                    offered.put(id, address);
+                    peer(id).addRequested(address);
+                }
+            });
+        } catch (IllegalArgumentException e) {
+            withdraw(offered);
+            throw e;
+        }
+        return () -> withdraw(offered);
+    }
+
+    private synchronized void withdraw(Map<PeerId, String> offered) {
+        offered.forEach((id, address) -> peer(id).removeRequested(address));
+    }
+
+    /** Records the address that another process has for a member without a stored address. */
+    synchronized void hear(PeerId from, PeerId member, String address) {
+        if (!member.equals(self)) {
+            peer(member).hear(address, from.equals(member));
+        }
+    }
+
+    /** Returns whether the peer is this process or has an address. */
+    synchronized boolean knows(PeerId id) {
+        return id.equals(self) || peer(id).isKnown();
+    }
+
+    private PeerAddress peer(PeerId id) {
+        return peers.computeIfAbsent(id, added -> new PeerAddress(self, added, transport));
+    }
+
+    private static Map<PeerId, String> addressesIn(Membership members) {
+        Map<PeerId, String> addresses = new TreeMap<>();
+        members.members().forEach((id, member) -> addresses.put(id, member.address()));
+        return addresses;
+    }
+}
