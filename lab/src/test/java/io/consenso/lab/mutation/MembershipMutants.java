@@ -562,8 +562,8 @@ final class MembershipMutants {
                         "unknown-members-not-answered",
                         "A replica that has missed changes of the members accepts the current ones.",
                         "runtime/GroupFormation",
-                        "isComplete &= !unlisted.add(from);",
-                        "",
+                        "if (unlisted.add(from)) {",
+                        "if (false) {",
                         "ReplicaMembershipFaultTest#aReplicaReturnsAfterAllOthersWereReplaced"),
                 mutant(
                         "new-storage-not-reported",
