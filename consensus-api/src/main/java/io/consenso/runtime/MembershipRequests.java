@@ -130,7 +130,11 @@ final class MembershipRequests {
                 if (!request.isSubmitted) {
                     request.refusal = request.returning
                             .flatMap(this::returnRefusal)
-                            .or(() -> versions.refusal(version.get(), added(request, progress)));
+                            .or(() -> versions.refusal(version.get(), added(request, progress)))
+                            .or(() -> this.engine.refusal(
+                                    progress.membership(),
+                                    request.requested,
+                                    version.get().library()));
                 }
                 if (request.refusal.isEmpty()) {
                     request.isSubmitted = true;
