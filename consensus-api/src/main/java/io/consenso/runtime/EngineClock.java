@@ -47,6 +47,7 @@ final class EngineClock {
     private final Set<PeerId> present = new HashSet<>();
 
     private boolean isRunning;
+    private boolean isLeader;
     private int slowdown;
 
     /** Limits the slowdown while there is no leader. */
@@ -174,7 +175,9 @@ final class EngineClock {
             limitLeaderlessSlowdown(leaderlessSlowdownMax + 1, nowNanos);
         }
         if (progress.role() == Role.LEADER) {
-            change(Math.min(nextSlowdown(ready, nowNanos), leaderSlowdown(progress, lastIndex)), nowNanos);
+            // At the speed of its election, a new leader would step down while other groups overload the node.
+            int next = Math.max(nextSlowdown(ready, nowNanos), isLeader ? 0 : ownSlowdown() - ELECTION_SPEEDUP);
+            change(Math.min(next, leaderSlowdown(progress, lastIndex)), nowNanos);
             if (hasPeerReturned && slowdown > 0 && ready.wakeAtNanos() != Long.MAX_VALUE) {
                 // Skips to the next heartbeat. To speed up and slow down again would cost a heartbeat per step.
                 engineBase = Math.max(engineBase, ready.wakeAtNanos());
@@ -184,6 +187,7 @@ final class EngineClock {
             int ofLeader = hasLeader ? reported.getOrDefault(progress.leader().orElseThrow(), 0) : 0;
             change(Math.max(ofLeader, Math.min(ownSlowdown() - ELECTION_SPEEDUP, leaderlessSlowdownMax)), nowNanos);
         }
+        isLeader = progress.role() == Role.LEADER;
         hasPeerReturned = false;
         dueAt = ready.wakeAtNanos();
     }

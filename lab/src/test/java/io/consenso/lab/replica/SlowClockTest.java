@@ -11,6 +11,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.io.IOException;
@@ -126,6 +127,34 @@ class SlowClockTest extends EngineTest {
         PEERS.forEach(peer -> simulation.node(peer).kill());
         PEERS.forEach(peer -> simulation.node(peer).restart());
         assertServesWithin(PEERS.get(0), Duration.ofSeconds(3));
+    }
+
+    /** Thousands of elections at once delay all frames by seconds. */
+    @Test
+    void aLeaderThatWasElectedAtFullSpeedSurvivesTheElectionsOfOtherGroups() {
+        start();
+        PEERS.forEach(peer -> simulation.node(peer).kill());
+        PEERS.forEach(peer -> simulation.node(peer).restart());
+        simulation.run(Duration.ofMillis(10));
+        simulation.runUntil(() -> replica(PEERS.get(0)).status().leader().isPresent(), Duration.ofSeconds(5));
+        PeerId leader = replica(PEERS.get(0)).status().leader().orElseThrow();
+        long epoch = replica(leader).status().epoch();
+        simulation.run(Duration.ofMillis(20));
+
+        PEERS.forEach(peer -> simulation.node(peer).pause(Duration.ofSeconds(6)));
+        simulation.run(Duration.ofSeconds(30));
+
+        assertThat(replica(leader).status().role()).isEqualTo(Role.LEADER);
+        assertThat(replica(leader).status().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aColdStartSucceedsIfAllFramesTakeSeconds() {
+        start();
+        PEERS.forEach(peer -> simulation.node(peer).kill());
+        simulation.network().options(LinkOptions.reliable().withDelay(Duration.ofSeconds(1), Duration.ofMillis(500)));
+        PEERS.forEach(peer -> simulation.node(peer).restart());
+        assertServesWithin(PEERS.get(0), Duration.ofMinutes(2));
     }
 
     @Test
