@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Runs the cases of one subject. The families take turns, so each gets the same share until it is complete. */
-public final class Exploration {
+final class Exploration {
     private final Subject subject;
     private final int phases;
     private final List<Sample> samples;

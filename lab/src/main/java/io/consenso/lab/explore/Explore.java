@@ -126,7 +126,8 @@ public final class Explore implements Callable<Integer> {
         long failed = 0;
         for (Subject subject : subjects) {
             Exploration exploration = new Exploration(subject, families, seed);
-            exploration.run(cases, failuresMax, System.out::println);
+            exploration.run(
+                    cases, failuresMax, failure -> System.out.println("case " + exploration.cases() + ": " + failure));
             System.out.println(exploration.summary());
             if (shares) {
                 exploration.shares().forEach(System.out::println);

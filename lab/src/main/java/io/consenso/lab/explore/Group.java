@@ -162,7 +162,11 @@ final class Group {
     /** Returns the running replica of the last history that leads with the highest epoch. */
     Optional<PeerId> leader() {
         return cluster.peers().stream()
-                .filter(peer -> history().events().progress(peer).isPresent())
+                .filter(peer -> history()
+                        .events()
+                        .progress(peer)
+                        .filter(last -> last.role() == Role.LEADER)
+                        .isPresent())
                 .filter(peer -> cluster.replica(peer).isPresent())
                 .filter(peer -> cluster.status(peer).role() == Role.LEADER)
                 .max(Comparator.comparingLong(peer -> cluster.status(peer).epoch()));

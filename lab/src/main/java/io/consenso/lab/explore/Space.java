@@ -31,6 +31,8 @@ final class Space {
     /** How many phases in a row get a partition of their own. */
     private static final int ROUNDS = 3;
 
+    private static final long BUSY_AND_DISTANT = 3;
+
     private final Nodes nodes;
     private final Symmetry symmetry;
     private final int phases;
@@ -43,14 +45,9 @@ final class Space {
         symmetry = new Symmetry(subject.script());
         Set<Condition> losses = new TreeSet<>(Condition.ORDER);
         Consumer<Condition> seen = loss -> symmetry.renamings().forEach(names -> losses.add(loss.renamed(names)));
-        int ofScript = 0;
-        for (String probe : List.of("", "down:n1@0-1")) {
-            for (long seed = 0; seed < 4; seed++) {
-                Run.Outcome outcome = Run.of(Case.parse(subject, seed, probe), Trace.hashOnly(), seen);
-                ofScript = Math.max(ofScript, probe.isEmpty() ? outcome.phases().size() : 0);
-            }
-        }
-        phases = ofScript + PHASES_AFTER_SCRIPT;
+        Run.Outcome calm = Run.of(Case.parse(subject, BUSY_AND_DISTANT, ""), Trace.hashOnly(), seen);
+        phases = calm.phases().size() + PHASES_AFTER_SCRIPT;
+        Run.of(Case.parse(subject, 0, "down:n1@0-"), Trace.hashOnly(), seen);
         listConditions();
         all.addAll(losses);
     }

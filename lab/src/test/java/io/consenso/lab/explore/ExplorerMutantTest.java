@@ -1,0 +1,97 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.consenso.examples.Protocol;
+import io.consenso.lab.mutation.Mutant;
+import io.consenso.lab.mutation.MutantLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** Tests the explorer: it must find each of these bugs in one family of cases, and name the promise that it breaks. */
+class ExplorerMutantTest {
+    private static final long BUDGET = 20_000;
+    private static final long SEED = Long.getLong("consenso.mutants.seed", 1);
+    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
+    private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
+            .map(module -> Path.of("..", module, "src", "main", "java"))
+            .toArray(Path[]::new);
+
+    /** @param where the script, the engine and the family */
+    private record Planted(Mutant mutant, String where, String promise) {}
+
+    private static final List<Planted> PLANTED = List.of(
+            new Planted(
+                    new Mutant(
+                            "removed-replica-counts-an-empty-disk",
+                            "A removed replica checks the storage of each voter.",
+                            "io/consenso/runtime/StoredState.java",
+                            "(isListed || mayLead)",
+                            "isListed"),
+                    "replace-leader raft outage",
+                    "durability|linearizability"),
+            new Planted(
+                    new Mutant(
+                            "read-with-promises-of-the-old-voters",
+                            "A leader reads only with promises of the voters that decide next.",
+                            "io/consenso/paxos/Leading.java",
+                            "return hasPromises() && node().chosen()",
+                            "return node().chosen()"),
+                    "grow-3-5 paxos leader-mute",
+                    "linearizability"),
+            new Planted(
+                    new Mutant(
+                            "old-voters-stop-campaigning",
+                            "An old voter can become leader until the change is complete.",
+                            "io/consenso/paxos/Configurations.java",
+                            "mayCampaign = transition.isVoter()",
+                            "mayCampaign = (changed.change().isEmpty() ? stable : transition).isVoter()"),
+                    "replace-all paxos partitions",
+                    "recovery|availability"));
+
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> everyMutantIsCaught() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        return PLANTED.stream()
+                .filter(planted -> planted.mutant.name().matches(ONLY))
+                .map(planted -> DynamicTest.dynamicTest(planted.mutant.name(), () -> {
+                    String finding = MutantLoader.namesake(loader.load(planted.mutant), Search.class)
+                            .apply(planted.where);
+                    System.out.println(planted.mutant.name() + ": " + finding);
+                    assertThat(finding).containsPattern("^case \\d+: (" + planted.promise + "): ");
+                }));
+    }
+
+    @Test
+    void everyMutantAppliesToTheSource() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        assertThat(PLANTED)
+                .allSatisfy(planted -> assertThatCode(() -> loader.mutatedSource(planted.mutant))
+                        .doesNotThrowAnyException());
+    }
+
+    /** Explores until the first failure. Returns it, or how many cases have passed. */
+    static final class Search implements Function<String, String> {
+        @Override
+        public String apply(String where) {
+            String[] words = where.split(" ", -1);
+            Subject subject = new Subject(Script.named(words[0]), Protocol.named(words[1]), false);
+            Exploration exploration = new Exploration(subject, List.of(words[2]), SEED);
+            exploration.run(BUDGET, 1, failure -> {});
+            return exploration.failures().stream()
+                    .map(failure -> "case " + exploration.cases() + ": " + failure)
+                    .findFirst()
+                    .orElseGet(exploration::summary);
+        }
+    }
+}
