@@ -203,7 +203,7 @@ public abstract sealed class ConsensusException extends RuntimeException {
 
     /**
      * This replica has stopped, because it was closed or because of a fault, see {@link #getCause()}. The request was
-     * not applied. Retry on another replica.
+     * not applied. Retry on another replica. A remote client also fails with it if its group was restored or recovered.
      */
     public static final class Halted extends ConsensusException {
         private static final long serialVersionUID = 1L;

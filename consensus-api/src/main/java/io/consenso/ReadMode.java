@@ -32,8 +32,14 @@ public final class ReadMode {
     private final long indexMin;
     private final Optional<Duration> ageMax;
     private final boolean trustsLease;
+    private final Optional<GroupIdentity> history;
 
     private ReadMode(long indexMin, Optional<Duration> ageMax, boolean trustsLease) {
+        this(indexMin, ageMax, trustsLease, Optional.empty());
+    }
+
+    private ReadMode(long indexMin, Optional<Duration> ageMax, boolean trustsLease, Optional<GroupIdentity> history) {
+        this.history = history;
         this.indexMin = indexMin;
         this.ageMax = ageMax;
         this.trustsLease = trustsLease;
@@ -42,10 +48,21 @@ public final class ReadMode {
     /**
      * The query waits until this replica has applied the log entry with this index, and needs no messages. A client that
      * changes from one replica to another sees its own commands if it passes the {@link Status#appliedIndex()} that the
-     * first replica reported after the last command.
+     * first replica reported after the last command. After a restore, the index may belong to another entry; {@link
+     * #atLeast(GroupPosition)} detects that.
      */
     public static ReadMode atLeast(long index) {
         return new ReadMode(index, Optional.empty(), false);
+    }
+
+    /**
+     * Does the same as {@link #atLeast(long)} with a position from {@code Replica.position} or {@code Client.position}.
+     * The query fails with {@link ConsensusException.Rejected} if the position is of another group or history.
+     */
+    public static ReadMode atLeast(GroupPosition position) {
+        return position.index() == 0
+                ? LOCAL
+                : new ReadMode(position.index(), Optional.empty(), false, Optional.of(position.identity()));
     }
 
     /**
@@ -63,6 +80,11 @@ public final class ReadMode {
     /** Returns the index of the last log entry that the query must see. */
     public long indexMin() {
         return indexMin;
+    }
+
+    /** Returns the history in which {@link #indexMin} counts, or empty if any history will do. */
+    public Optional<GroupIdentity> history() {
+        return history;
     }
 
     /** Returns how old the state may be, or empty if its age does not matter. */
@@ -104,18 +126,21 @@ public final class ReadMode {
         return other instanceof ReadMode mode
                 && indexMin == mode.indexMin
                 && ageMax.equals(mode.ageMax)
-                && trustsLease == mode.trustsLease;
+                && trustsLease == mode.trustsLease
+                && history.equals(mode.history);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(indexMin, ageMax, trustsLease);
+        return Objects.hash(indexMin, ageMax, trustsLease, history);
     }
 
     @Override
     public String toString() {
         return trustsLease
                 ? "lease"
-                : ageMax.map(age -> "not older than " + age).orElse("at least index " + indexMin);
+                : ageMax.map(age -> "not older than " + age)
+                        .orElse("at least index " + indexMin
+                                + history.map(id -> " of " + id).orElse(""));
     }
 }

@@ -45,6 +45,17 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      */
     default void versionRaised(int version) {}
 
+    /**
+     * Called when a new {@linkplain GroupIdentity history} begins, after a backup was restored or a lost majority was
+     * recovered. Acknowledged commands may be missing, so numbers that the state machine gives out, such as order numbers
+     * or fencing tokens, may already be in use. It can skip them here. Every replica calls this method at the same position,
+     * before the first command of the new history, if the group can have version 3 of the library. It must be
+     * deterministic. A {@code RuntimeException} is logged.
+     *
+     * @param timeMillis the wall clock of the leader, equal on all replicas
+     */
+    default void historyBegan(long timeMillis) {}
+
     /** Answers a query. Must not change the state. An exception fails only the future of this query. */
     Bytes query(Bytes query);
 

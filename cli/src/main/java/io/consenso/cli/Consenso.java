@@ -22,6 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
             StatusCommand.class,
             StatusCommand.Watch.class,
             GroupCommand.Members.class,
+            GroupCommand.Identity.class,
             GroupCommand.Add.class,
             GroupCommand.Promote.class,
             GroupCommand.Remove.class,

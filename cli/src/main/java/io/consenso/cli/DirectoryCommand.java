@@ -68,7 +68,7 @@ abstract class DirectoryCommand extends PrintingCommand {
     }
 
     @NullUnmarked // picocli fills the fields
-    @Command(name = "restore", description = "Offline: restores a backup as the first member of a new group.")
+    @Command(name = "restore", description = "Offline: restores a backup as the first member of a new history.")
     static final class Restore extends DirectoryCommand {
         @Parameters(paramLabel = "FILE", description = "The backup.")
         private Path file;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.client.Admin;
@@ -18,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
@@ -85,6 +87,21 @@ abstract class GroupCommand extends PrintingCommand {
             throw new IllegalStateException(id + " is not a member of " + members);
         }
         return members;
+    }
+
+    @Command(name = "identity", description = "Prints the ids of the group and of its history.")
+    static final class Identity extends GroupCommand {
+        @Override
+        int run(Admin admin) {
+            GroupIdentity identity = admin.identity()
+                    .join()
+                    .orElseThrow(() -> new IllegalStateException("the leader has a build without ids; upgrade it"));
+            String group = Long.toHexString(identity.groupId());
+            String history = Long.toHexString(identity.historyId());
+            return print(
+                    "group " + group + ", history " + history,
+                    new TreeMap<>(Map.of("group", group, "history", history)));
+        }
     }
 
     @Command(name = "members", description = "Lists the members.")

@@ -3,13 +3,16 @@
 package io.consenso.client;
 
 import com.google.protobuf.ByteString;
+import io.consenso.GroupIdentity;
 import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.MemberReport;
 import io.consenso.runtime.proto.SnapshotChunk;
@@ -63,6 +66,17 @@ public final class Admin {
                             report.getLive(),
                             report.hasProblem() ? Optional.of(report.getProblem()) : Optional.empty()));
         });
+    }
+
+    /** Returns the ids of the group and of its history, according to the leader. Empty if it has an older build. */
+    public CompletableFuture<Optional<GroupIdentity>> identity() {
+        return client.call(
+                ClientRequest.newBuilder().setStatus(true),
+                Routes::leader,
+                timeout,
+                answer -> Optional.of(answer.reply())
+                        .filter(ClientReply::hasIdentity)
+                        .map(reply -> IdentityCodec.decode(reply.getIdentity())));
     }
 
     /** Returns the members that the leader knows. */

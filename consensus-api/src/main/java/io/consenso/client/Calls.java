@@ -161,7 +161,7 @@ final class Calls {
                         : withoutEffect);
     }
 
-    void close(ConsensusException reason) {
+    void failAll(ConsensusException reason) {
         List.copyOf(open.values()).forEach(call -> giveUp(call, reason));
     }
 }

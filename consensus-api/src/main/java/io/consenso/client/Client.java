@@ -6,8 +6,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.runtime.IdentityCodec;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -35,6 +38,9 @@ import org.slf4j.LoggerFactory;
  *     client.propose(Bytes.ofLong(1)).get();
  * }
  * }</pre>
+ *
+ * <p>A client stays with the first {@linkplain GroupIdentity history} that it uses. After a restore or a recovery, its
+ * requests fail with {@link ConsensusException.Halted}. Open a new client then.
  *
  * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client.
  */
@@ -128,17 +134,39 @@ public final class Client implements AutoCloseable {
             request.setAgeNanosMax(TimeUnit.NANOSECONDS.convert(mode.ageMax().get()));
         } else {
             request.setIndexMin(mode.indexMin());
+            mode.history().map(IdentityCodec::encode).ifPresent(request::setOfIndex);
         }
         return call(
                 ClientRequest.newBuilder().setQuery(request),
                 Routes::any,
                 options.requestTimeout(),
-                answer -> Bytes.wrap(answer.reply().getValue().toByteArray()));
+                answer -> valueOf(answer.reply(), mode));
+    }
+
+    private static Bytes valueOf(ClientReply reply, ReadMode mode) {
+        // An older build ignores the history of a position. Its group has no id.
+        if (!reply.hasIdentity()
+                && mode.history().filter(named -> named.groupId() != 0).isPresent()) {
+            throw new ConsensusException.Rejected(
+                    "the position is of another group than this replica, whose build is older");
+        }
+        return Bytes.wrap(reply.getValue().toByteArray());
     }
 
     /** Returns a log index that includes all answered commands of this client, for {@link ReadMode#atLeast}. */
     public long index() {
         return commands.index();
+    }
+
+    /** Returns {@link #index} together with its history, for {@link ReadMode#atLeast(GroupPosition)}. */
+    public GroupPosition position() {
+        long index = index();
+        return identity().map(used -> new GroupPosition(used, index)).orElse(GroupPosition.ZERO);
+    }
+
+    /** Returns the group and the history that this client uses. Empty until it has found a leader or has read the state. */
+    public Optional<GroupIdentity> identity() {
+        return routes.identity();
     }
 
     /** Returns the operations of an operator. They use this client. */
@@ -213,6 +241,11 @@ public final class Client implements AutoCloseable {
 
     private void proceed() {
         commands.run(host.nanoTime());
+        routes.replacedFor(!(commands.isIdle() && calls.isIdle()), host.nanoTime())
+                .ifPresent(failure -> {
+                    commands.failAll(failure);
+                    calls.failAll(failure);
+                });
         if (!isTicking && !(commands.isIdle() && calls.isIdle())) {
             isTicking = true;
             lane.after(TICK_NANOS, () -> {
@@ -225,12 +258,13 @@ public final class Client implements AutoCloseable {
 
     private void receive(PeerId from, Bytes frame) {
         try {
-            ClientReply reply = ClientReply.parseFrom(frame.asByteBuffer());
-            commands.receive(from, reply, host.nanoTime());
-            calls.receive(from, reply);
-            if (reply.hasLocation()) {
-                routes.located(from, reply.getLocation(), host.nanoTime());
-            }
+            routes.admit(from, ClientReply.parseFrom(frame.asByteBuffer())).ifPresent(reply -> {
+                commands.receive(from, reply, host.nanoTime());
+                calls.receive(from, reply);
+                if (reply.hasLocation()) {
+                    routes.located(from, reply.getLocation(), host.nanoTime());
+                }
+            });
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             LOG.warn("client of {}: dropped an invalid frame from {}: {}", group, from, e.toString());
         }
@@ -255,8 +289,8 @@ public final class Client implements AutoCloseable {
         }
         transport.unsubscribe(Transport.TO_CLIENT + group);
         lane.execute(() -> {
-            commands.close(closed());
-            calls.close(closed());
+            commands.failAll(closed());
+            calls.failAll(closed());
         });
         lane.close();
         callbacks.close();

@@ -248,8 +248,9 @@ final class Commands {
         }
     }
 
-    void close(ConsensusException reason) {
-        finishBelow(nextSequence, "the client was closed before the reply arrived");
+    /** Fails all commands. The outcome of those that were sent is unknown. */
+    void failAll(ConsensusException reason) {
+        finishBelow(nextSequence, "no reply has arrived: " + reason.getMessage());
         failUnsent(reason);
     }
 }

@@ -4,14 +4,20 @@ package io.consenso.client;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.runtime.IdentityCodec;
+import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.Location;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -21,6 +27,9 @@ import java.util.function.Predicate;
  * the group does, if it was given only an address. Client lane only.
  */
 final class Routes {
+    /** How long the members get to answer before another history counts as their replacement. */
+    private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
+
     private final Transport transport;
     private final String group;
     private final Backoff search = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
@@ -28,6 +37,14 @@ final class Routes {
     /** The last answer of each peer of the transport that is connected. */
     private final Map<PeerId, Location> answers = new TreeMap<>();
 
+    /** The last answer of each connected peer that belongs to another group or history. */
+    private final Map<PeerId, ClientReply> foreign = new TreeMap<>();
+
+    /** The peers that were connected because a member has named them. */
+    private final Set<PeerId> named = new HashSet<>();
+
+    private final UsedHistory history = new UsedHistory();
+    private OptionalLong replacedSinceNanos = OptionalLong.empty();
     private Optional<PeerId> leader = Optional.empty();
     private long epoch;
     private long lastId;
@@ -40,6 +57,11 @@ final class Routes {
 
     long nextId() {
         return ++lastId;
+    }
+
+    /** Returns the history that this client uses, or empty until the first use. Any thread. */
+    Optional<GroupIdentity> identity() {
+        return history.get();
     }
 
     Optional<PeerId> leader() {
@@ -78,6 +100,36 @@ final class Routes {
         }
     }
 
+    /** Returns what the client may believe of a reply. Empty if it must ignore it. */
+    Optional<ClientReply> admit(PeerId from, ClientReply reply) {
+        // Without the id of the group, only the name shows that another process has taken the address of a member.
+        boolean isMisnamed = !history.hasGroupId()
+                && named.contains(from)
+                && reply.hasLocation()
+                && !reply.getLocation().getSelf().equals(from.value());
+        UsedHistory.Relation relation = isMisnamed ? UsedHistory.Relation.UNKNOWN : history.meet(reply);
+        if (relation == UsedHistory.Relation.OTHER) {
+            answers.remove(from);
+            leader = leader.filter(known -> !known.equals(from));
+            if (reply.hasLocation() && foreign.put(from, reply) == null) {
+                // The members may be gone although their connections have not ended yet.
+                answers.clear();
+                leader = Optional.empty();
+            }
+            return Optional.empty();
+        }
+        foreign.remove(from);
+        if (relation == UsedHistory.Relation.SAME || reply.hasStatus() || reply.hasChunk() || reply.hasFailure()) {
+            return Optional.of(reply);
+        }
+        // It may be a witness or a new member, which an administrator can ask about itself.
+        Location.Builder name =
+                Location.newBuilder().setSelf(reply.getLocation().getSelf());
+        return reply.hasLocation()
+                ? Optional.of(reply.toBuilder().setLocation(name).build())
+                : Optional.empty();
+    }
+
     void located(PeerId from, Location location, long nowNanos) {
         answers.put(from, location);
         new TreeMap<>(location.getAddressesMap()).forEach((member, address) -> connect(PeerId.of(member), address));
@@ -92,6 +144,7 @@ final class Routes {
 
     private void connect(PeerId member, String address) {
         if (member(member).isEmpty()) {
+            named.add(member);
             transport.connect(member, address);
         }
     }
@@ -99,18 +152,50 @@ final class Routes {
     /** Uses the peer again only after its next answer. */
     void forget(PeerId peer) {
         answers.remove(peer);
+        foreign.remove(peer);
         leader = leader.filter(known -> !known.equals(peer));
     }
 
     void send(PeerId to, ClientRequest.Builder request) {
+        history.get().map(IdentityCodec::encode).ifPresent(request::setIdentity);
         transport.send(
                 Transport.FROM_CLIENT + group,
                 to,
                 Frame.of(Bytes.wrap(request.build().toByteArray())));
     }
 
+    /** Returns the failure of all requests if they have waited for some time, and only another history has answered. */
+    Optional<ConsensusException> replacedFor(boolean isWaiting, long nowNanos) {
+        Optional<ConsensusException> failure = isWaiting ? replaced() : Optional.empty();
+        long since = replacedSinceNanos.orElse(nowNanos);
+        boolean isDue = nowNanos - since >= ANSWER_NANOS;
+        replacedSinceNanos = failure.isEmpty() || isDue ? OptionalLong.empty() : OptionalLong.of(since);
+        return isDue ? failure : Optional.empty();
+    }
+
+    /** Returns a failure if there is no leader, and another history answers in place of a member, or of all of them. */
+    private Optional<ConsensusException> replaced() {
+        if (leader.isPresent()) {
+            return Optional.empty();
+        }
+        return foreign.values().stream()
+                .filter(other -> answers.values().stream()
+                        .filter(Location::getHasState)
+                        .allMatch(
+                                own -> own.containsAddresses(other.getLocation().getSelf())))
+                .findFirst()
+                .map(other -> new ConsensusException.Halted("group '" + group + "' was restored, recovered or formed "
+                        + "again: this client has used " + history.get().orElseThrow() + ", but "
+                        + other.getLocation().getSelf() + " has " + IdentityCodec.decode(other.getIdentity())
+                        + ", which may lack acknowledged commands. Open a new client to use it"));
+    }
+
     /** Returns the failure of a request that had no effect and has reached its deadline. */
     ConsensusException unanswered() {
+        return replaced().orElseGet(this::unreachable);
+    }
+
+    private ConsensusException unreachable() {
         String reason = answers.isEmpty()
                 ? "no member of group '" + group + "' answers; check the addresses, the names, TLS and servesClients"
                 : leader.isEmpty()

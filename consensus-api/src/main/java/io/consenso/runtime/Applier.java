@@ -4,6 +4,8 @@ package io.consenso.runtime;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
@@ -40,6 +42,9 @@ final class Applier {
 
     /** The version of the group at the applied position. */
     private volatile Version version = Version.FIRST;
+
+    /** The last identity in the log up to the applied position. */
+    private volatile GroupIdentity identity = GroupPosition.ZERO.identity();
 
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
@@ -85,6 +90,8 @@ final class Applier {
         replication.requireSame(header.getStyle(), "the snapshot at " + index);
         raise(EntryCodec.fromProto(header.getVersion()), index);
         changedAt = header.getChangedAt();
+        identity = IdentityCodec.decode(header.getIdentity());
+        parts.identity().learn(identity.groupId());
         sessions.restore(header);
     }
 
@@ -96,6 +103,7 @@ final class Applier {
         }
         if (batch.version().isPresent()) {
             raise(batch.version().get(), entry.index());
+            batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), entry.index()));
             wake.run();
         }
         long timeMillis = sessions.advanceTo(batch.timeMillis(), expired -> expire(expired, entry));
@@ -132,6 +140,26 @@ final class Applier {
     /** Returns the version of the group at the applied position. Any thread. */
     Version version() {
         return version;
+    }
+
+    /** Returns the last identity in the log up to the applied position. Any thread. */
+    GroupIdentity identity() {
+        return identity;
+    }
+
+    private void identify(GroupIdentity logged, long timeMillis, long atIndex) {
+        GroupIdentity before = identity;
+        identity = new GroupIdentity(before.groupId() != 0 ? before.groupId() : logged.groupId(), logged.historyId());
+        parts.identity().learn(identity.groupId());
+        if (identity.historyId() != before.historyId()) {
+            LOG.info("{}: the history {} begins at entry {}", parts.name(), identity, atIndex);
+            sessions.skipIdsOfEarlierHistories(timeMillis);
+            try {
+                machine.historyBegan(timeMillis);
+            } catch (RuntimeException e) {
+                LOG.warn("{}: the state machine's historyBegan() threw at entry {}", parts.name(), atIndex, e);
+            }
+        }
     }
 
     /** Raises the version of the group. Throws if this build does not support it, before anything else is applied. */
@@ -296,6 +324,9 @@ final class Applier {
                 .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(parts.options(), version));
         if (!version.equals(Version.FIRST)) {
             header.setVersion(EntryCodec.toProto(version));
+        }
+        if (identity.groupId() != 0) {
+            header.setIdentity(IdentityCodec.encode(identity));
         }
         return header.build();
     }

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.ReplicatedState;
@@ -142,6 +143,11 @@ final class ApplyLane {
     /** Returns the version of the group at the applied position. Any thread. */
     Version version() {
         return applier.version();
+    }
+
+    /** Returns the last identity in the log up to the applied position. Any thread. */
+    GroupIdentity identity() {
+        return applier.identity();
     }
 
     /** Returns how long it took to apply each entry. Any thread. */

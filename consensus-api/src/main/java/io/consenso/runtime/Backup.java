@@ -3,10 +3,12 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.proto.RuntimeState;
+import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
@@ -60,8 +62,23 @@ public record Backup(long index, long length, int checksum) {
     }
 
     /**
-     * Restores a backup into a storage that no node uses. Then start the replica as the only voter of a new group, with
-     * either engine, and add the other members.
+     * Reads the beginning of a backup and returns the identity of its group. Returns empty if the group did not have
+     * version 3 of the library.
+     *
+     * @throws IOException if this is not a backup, or its beginning is damaged
+     */
+    public static Optional<GroupIdentity> identityOf(InputStream in) throws IOException {
+        read(in);
+        SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
+        if (header == null) {
+            throw new IOException("the backup is incomplete");
+        }
+        return header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty();
+    }
+
+    /**
+     * Restores a backup into a storage that no node uses. Then start the replica as the only voter, with either
+     * engine, and add the other members. The group keeps its id and begins a new {@linkplain GroupIdentity history}.
      *
      * @throws IllegalStateException if the storage has data of this group
      * @throws IOException if the backup is damaged or cannot be written. You can try again

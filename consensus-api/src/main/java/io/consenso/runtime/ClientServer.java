@@ -8,6 +8,8 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
 import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -34,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,12 +93,28 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private void dispatch(PeerId from, ClientRequest request) throws MalformedFrameException {
+        if (request.hasIdentity() && !serves(IdentityCodec.decode(request.getIdentity()), request)) {
+            sessions.send(from, location().setId(request.getId()));
+            return;
+        }
         switch (request.getRequestCase()) {
             case LOCATE -> sessions.send(from, location().setId(request.getId()));
             case OPEN -> open(from, request);
             case COMMANDS -> order(from, request.getCommands());
             default -> call(new Call(from, request.getId()), request);
         }
+    }
+
+    /**
+     * Returns whether a client of this history may make the request. A witness and a new member may not know the id of
+     * the group. They execute only what concerns themselves.
+     */
+    private boolean serves(GroupIdentity client, ClientRequest request) {
+        Optional<GroupIdentity> own = parts.identity().get();
+        boolean isLocal = request.hasStatus() || (request.hasCheckpoint() && !request.getCheckpoint());
+        return isLocal
+                ? own.filter(client::differsFrom).isEmpty()
+                : own.filter(known -> known.confirms(client)).isPresent();
     }
 
     private boolean leads() {
@@ -234,7 +253,11 @@ final class ClientServer implements Transport.Receiver {
 
     private static ReadMode mode(ClientQuery query) {
         return switch (query.getModeCase()) {
-            case INDEX_MIN -> ReadMode.atLeast(query.getIndexMin());
+            case INDEX_MIN ->
+                query.hasOfIndex()
+                        ? ReadMode.atLeast(
+                                new GroupPosition(IdentityCodec.decode(query.getOfIndex()), query.getIndexMin()))
+                        : ReadMode.atLeast(query.getIndexMin());
             case AGE_NANOS_MAX -> ReadMode.notOlderThan(Duration.ofNanos(query.getAgeNanosMax()));
             case LEASE -> ReadMode.LEASE;
             case MODE_NOT_SET -> ReadMode.LINEARIZABLE;

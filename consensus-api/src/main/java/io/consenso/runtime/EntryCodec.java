@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
 import io.consenso.Version;
 import io.consenso.runtime.proto.Block;
 import io.consenso.runtime.proto.EntryHeader;
@@ -29,10 +30,17 @@ final class EntryCodec {
      * @param base the index of the last entry that changed the state on which the updates were computed; 0 in other
      *     styles
      * @param version the version that the group has from this entry on; empty if the entry does not change it
+     * @param identity the identity that the group has from this entry on; empty if the entry does not change it
      * @param blocks the blocks, in order; their bytes are slices of the payload
      */
     record Batch(
-            long timeMillis, long seed, Style style, long base, Optional<Version> version, List<CommandBlock> blocks) {}
+            long timeMillis,
+            long seed,
+            Style style,
+            long base,
+            Optional<Version> version,
+            Optional<GroupIdentity> identity,
+            List<CommandBlock> blocks) {}
 
     /** Encodes commands for active replication. */
     static Bytes encode(Execution.Work work) {
@@ -49,12 +57,11 @@ final class EntryCodec {
         return encode(header, prepared.blocks());
     }
 
-    /** Encodes an entry that raises the version of the group. */
-    static Bytes encode(Style style, Version version) {
-        return Headers.encode(EntryHeader.newBuilder()
-                .setStyle(style)
-                .setVersion(toProto(version))
-                .build());
+    /** Encodes an entry that raises the version of the group, sets its identity at this time, or both. */
+    static Bytes encode(Style style, Version version, Optional<GroupIdentity> identity, long timeMillis) {
+        EntryHeader.Builder header = EntryHeader.newBuilder().setStyle(style).setVersion(toProto(version));
+        identity.ifPresent(id -> header.setIdentity(IdentityCodec.encode(id)).setTimeMillis(timeMillis));
+        return Headers.encode(header.build());
     }
 
     static GroupVersion toProto(Version version) {
@@ -105,6 +112,7 @@ final class EntryCodec {
                 header.getStyle(),
                 header.getBase(),
                 header.hasVersion() ? Optional.of(fromProto(header.getVersion())) : Optional.empty(),
+                header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty(),
                 blocks);
     }
 

@@ -3,7 +3,6 @@
 package io.consenso.runtime;
 
 import io.consenso.Version;
-import java.util.Arrays;
 import java.util.function.Predicate;
 
 /**
@@ -13,10 +12,13 @@ import java.util.function.Predicate;
  */
 enum Format {
     /** The state in a snapshot is a zlib stream. */
-    COMPRESSED_SNAPSHOTS(2, ReplicaOptions::compressSnapshots);
+    COMPRESSED_SNAPSHOTS(2, ReplicaOptions::compressSnapshots),
+
+    /** The log and the snapshots contain the ids of the group and of its history. */
+    IDENTITY(3, options -> true);
 
     /** The highest version of the library that this build supports. */
-    static final int NEWEST = highest(format -> true);
+    static final int NEWEST = values()[values().length - 1].library;
 
     private final int library;
 
@@ -36,18 +38,5 @@ enum Format {
     /** Returns whether a replica with these options writes the format in a group with this version. */
     boolean isWritten(ReplicaOptions options, Version group) {
         return isWanted.test(options) && isPartOf(group);
-    }
-
-    /** Returns the lowest version of the library with all formats that these options ask for. */
-    static int wantedBy(ReplicaOptions options) {
-        return highest(format -> format.isWanted.test(options));
-    }
-
-    private static int highest(Predicate<Format> filter) {
-        return Arrays.stream(values())
-                .filter(filter)
-                .mapToInt(format -> format.library)
-                .max()
-                .orElse(Version.FIRST.library());
     }
 }

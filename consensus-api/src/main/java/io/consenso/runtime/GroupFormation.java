@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
@@ -112,6 +113,7 @@ final class GroupFormation {
         this.beforeReplaced = beforeReplaced;
         this.onReplaced = onReplaced;
         addresses = new MemberAddresses(parts);
+        stored.group().ifPresent(parts.identity()::joined);
         joinIfConfirmed();
     }
 
@@ -128,6 +130,7 @@ final class GroupFormation {
 
     private void join(GroupConfig group, boolean exists) {
         stored.join(group, exists);
+        parts.identity().joined(stored.group().orElseThrow());
         LOG.info("{}: joined the group {}", parts.name(), StoredState.describe(group));
     }
 
@@ -293,6 +296,7 @@ final class GroupFormation {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(isMember())
                 .setMembershipIndex(stored.membershipIndex())
+                .setGroupId(parts.identity().groupId())
                 .setReplacedStorageId(replacedStorageId)
                 .setInvitation(number)
                 .putAllAddresses(addresses.toSend());
@@ -364,12 +368,12 @@ final class GroupFormation {
             return false;
         }
         invited.replace(from, seen);
-        StorageMismatch mismatch = StorageMismatch.newBuilder()
+        StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
                 .setSeenStorageId(seen)
                 .setKnownStorageId(stored.addressOf(from))
-                .setMembershipIndex(stored.membershipIndex())
-                .build();
-        frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch)));
+                .setMembershipIndex(stored.membershipIndex());
+        parts.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
+        frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
     }
 
@@ -436,6 +440,7 @@ final class GroupFormation {
                 throw new IllegalStateException(
                         parts.self() + " formed this group alone. A replica with a new storage needs another name");
             }
+            parts.identity().learn(introduction.getGroupId());
             join(introduction.getGroup(), true);
         }
     }
@@ -473,6 +478,8 @@ final class GroupFormation {
     /** Returns whether the peer belongs to the same group, or wants to join it. */
     private boolean isSameGroup(PeerId from, Introduction introduction) {
         boolean isSame = introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : isMember();
+        long own = parts.identity().groupId();
+        isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
         if (!isSame && group().isPresent() && introduction.hasGroup() && mismatched.add(from)) {
             LOG.warn("{}: {}", parts.name(), mismatch(from, introduction));
         }
@@ -517,6 +524,19 @@ final class GroupFormation {
      */
     void onStorageMismatch(PeerId from, StorageMismatch mismatch) {
         if (mismatch.getSeenStorageId() != stored.storageId() || !stored.isListed()) {
+            return;
+        }
+        GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
+        if (mismatch.hasIdentity()
+                && parts.identity().get().filter(sender::differsFrom).isPresent()) {
+            if (mismatched.add(from)) {
+                LOG.warn(
+                        "{}: ignores {}, which has the data of {}, another group or history. To add it, start it with an "
+                                + "empty storage and join",
+                        parts.name(),
+                        from,
+                        sender);
+            }
             return;
         }
         long lostId = mismatch.getKnownStorageId();

@@ -160,6 +160,7 @@ final class RemoteSessions {
     }
 
     void send(PeerId client, ClientReply.Builder reply) {
+        parts.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
         parts.transport()
                 .send(
                         Transport.TO_CLIENT + parts.group(),

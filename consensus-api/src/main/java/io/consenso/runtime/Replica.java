@@ -5,6 +5,8 @@ package io.consenso.runtime;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
 import io.consenso.Health;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
@@ -87,7 +89,8 @@ public final class Replica implements AutoCloseable {
             Version version,
             Set<PeerId> formWithout,
             boolean replaceLostStorage,
-            Callbacks callbacks) {
+            Callbacks callbacks,
+            KnownIdentity identity) {
         PeerId self() {
             return node.self();
         }
@@ -124,6 +127,7 @@ public final class Replica implements AutoCloseable {
         StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine);
         state.group().ifPresent(setup::requireFits);
         state.requireCommands(isWitness);
+        parts.identity().learn(state.groupId());
         VersionAgreement.requireSupported(state.version(), parts.version());
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), made));
         LogTail tail = new LogTail(
@@ -142,6 +146,7 @@ public final class Replica implements AutoCloseable {
         state.requireFormerVoters(parts, ofSnapshot, setup.founders());
         if (newest.isPresent()) {
             apply.restoreNow(store, newest.get());
+            state.beginHistoryIfRestored(parts, newest.get().meta().index());
         }
         FrameSender frames = new FrameSender(parts, state);
         snapshots = Snapshots.of(parts, isWitness, store, frames, new FromSnapshots());
@@ -232,6 +237,10 @@ public final class Replica implements AutoCloseable {
         if (isWitness) {
             future.completeExceptionally(witnessRefusal());
             return future;
+        }
+        if (mode.history().isPresent()) {
+            return parts.identity()
+                    .query(mode.history().get(), query, bytes -> query(bytes, ReadMode.atLeast(mode.indexMin())));
         }
         long now = parts.host().nanoTime();
         Reads.Read read = new Reads.Read(query, mode.trustsLease(), future, deadline(now));
@@ -397,6 +406,17 @@ public final class Replica implements AutoCloseable {
                 log.latency(),
                 apply.latency(),
                 loop.fault());
+    }
+
+    /** Returns the ids of the group and of its history, or empty while this replica waits to form or join the group. */
+    public Optional<GroupIdentity> identity() {
+        return parts.identity().get();
+    }
+
+    /** Returns a position that includes all commands that this replica has applied, for {@link ReadMode#atLeast}. */
+    public GroupPosition position() {
+        long index = apply.applied().index();
+        return identity().map(known -> new GroupPosition(known, index)).orElse(GroupPosition.ZERO);
     }
 
     /** Returns whether this replica is live and ready. Never waits for the disk or the state machine. */
@@ -771,7 +791,16 @@ public final class Replica implements AutoCloseable {
             Version version = witnesses.contains(node.self())
                     ? VersionAgreement.supportedByWitness(options)
                     : VersionAgreement.supported(options);
-            return new Parts(node, group, host, options, version, formWithout, replaceLostStorage, callbacks);
+            return new Parts(
+                    node,
+                    group,
+                    host,
+                    options,
+                    version,
+                    formWithout,
+                    replaceLostStorage,
+                    callbacks,
+                    new KnownIdentity());
         }
 
         private static void requireMajority(Membership membership, Set<PeerId> missing) {

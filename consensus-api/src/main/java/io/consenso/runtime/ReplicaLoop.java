@@ -4,10 +4,12 @@ package io.consenso.runtime;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
@@ -67,6 +69,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final GroupFormation formation;
     private final LeadershipTransfer transfer;
     private final VersionAgreement versions;
+    private final IdentityProposal identity;
     private final MembershipRequests changes;
     private final EngineClock clock;
     private final Sleep sleep;
@@ -140,7 +143,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         transfer = new LeadershipTransfer(parts, space);
         formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
         members.ifPresent(formation::follow);
-        versions = new VersionAgreement(parts.self(), parts.version(), parts.options());
+        versions = new VersionAgreement(parts.self(), parts.version());
+        identity = new IdentityProposal(parts);
         changes = new MembershipRequests(parts, log.stored(), formation, setup.engine(), versions, apply::version);
         long timeout = setup.engine().electionTimeout().toNanos();
         lag = new DiskLag(log, timeout);
@@ -426,8 +430,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             taken.clear();
             lag.report(engine, now);
             if (mayPropose() && !log.tail().isFullWith(0)) {
-                raiseVersion();
-                ordering.propose(engine, progress.commitIndex());
+                proposeVersionAndIdentity();
+                if (!awaitsIdentity()) {
+                    ordering.propose(engine, progress.commitIndex());
+                }
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
                 // A replica that stops could not receive the answers.
                 forwarder.forward(progress.leader(), frames::send);
@@ -448,13 +454,22 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
     }
 
-    /** Raises the version of the group if all members support a higher one and no new member may be about to join. */
-    private void raiseVersion() {
-        if (changes.isIdle() && knowsVersion()) {
-            versions.next(apply.version(), progress.membership())
-                    .map(version -> EntryCodec.encode(setup.replication().style(), version))
-                    .ifPresent(payload -> ordering.propose(engine, payload));
+    /** Logs a higher version that all members support, and a new identity. A change of the members goes first, if it may. */
+    private void proposeVersionAndIdentity() {
+        if (knowsVersion() && (changes.isIdle() || identity.isUrgent(apply.identity()))) {
+            Optional<Version> raised = versions.next(apply.version(), progress.membership());
+            Version version = raised.orElse(apply.version());
+            Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
+            if (raised.isPresent() || logged.isPresent()) {
+                long time = parts.host().wallMillis();
+                ordering.propose(engine, EntryCodec.encode(setup.replication().style(), version, logged, time));
+            }
         }
+    }
+
+    /** Returns whether commands wait until this leader can log the beginning of a history. */
+    private boolean awaitsIdentity() {
+        return progress.role() == Role.LEADER && identity.isUrgent(apply.identity());
     }
 
     /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
@@ -493,6 +508,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         log.stored().follow(ready.progress().role());
         log.stored().raise(apply.version());
+        log.stored().identify(parts.identity().groupId());
         Log.Batch change = log.append(ready);
         if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
             // The frames that wake the followers must report the speed.
@@ -560,6 +576,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             ordering.leaderChanged();
             forwarder.leaderChanged();
             versions.leaderChanged();
+            identity.mayBeLost();
             inheritedTo = log.tail().lastIndex();
             if (progress.leader().isPresent()) {
                 wake();
@@ -567,6 +584,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         if (!progress.refused().isEmpty()) {
             versions.refused();
+            identity.mayBeLost();
         }
         if (ordering.follow(ready.persist().entries(), progress)
                 && mayPropose()
@@ -632,7 +650,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void armTimer(long wakeIfIdleAt, long now) {
         boolean isSteady =
-                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
+                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity();
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt =
                 Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock), changesAt));

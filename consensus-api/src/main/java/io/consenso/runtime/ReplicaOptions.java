@@ -370,7 +370,7 @@ public final class ReplicaOptions {
         /**
          * Sets the newest version of Consenso's own formats that this replica accepts. While one member is held at 1,
          * the group uses no newer format, and every member can return to a build that supports only version 1. The
-         * replica does not start if its group already has a higher version. Default: the newest of this build, 2.
+         * replica does not start if its group already has a higher version. Default: the newest of this build, 3.
          */
         public Builder libraryVersion(int newest) {
             libraryVersion = newest;
@@ -379,9 +379,8 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether this replica compresses the state in its snapshots, and so in transfers and backups. This costs
-         * CPU time while a snapshot is written or restored. It begins when the group has version 2 of the library. A
-         * leader with this setting raises the version as soon as all members support it, see {@link #libraryVersion};
-         * older builds then refuse to start. Set the same on all members. Default: false.
+         * CPU time while a snapshot is written or restored. It begins when the group has version 2 of the library, see
+         * {@link #libraryVersion}. Set the same on all members. Default: false.
          */
         public Builder compressSnapshots(boolean compresses) {
             compressSnapshots = compresses;

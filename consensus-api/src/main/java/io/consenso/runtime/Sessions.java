@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
@@ -199,6 +200,11 @@ final class Sessions {
             byNonce.remove(session.nonce);
             onExpired.accept(session.id);
         }
+    }
+
+    /** Continues with ids that no earlier history has reached, unless it opened a session in each microsecond. */
+    void skipIdsOfEarlierHistories(long wallMillis) {
+        next = Math.max(next, TimeUnit.MILLISECONDS.toMicros(wallMillis));
     }
 
     /** Returns the log time in milliseconds. */

@@ -37,6 +37,8 @@ final class StoredState {
     private final String engineName;
     private final WriteCounts counts;
     private final boolean isRestored;
+    private Optional<Continuation> restore = Optional.empty();
+    private long groupId;
     private long storageId;
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
@@ -83,6 +85,7 @@ final class StoredState {
             version = EntryCodec.fromProto(state.getVersion());
             counts = new WriteCounts(state);
             isRestored = state.getRestored();
+            groupId = state.getGroupId();
             hasJoined = state.getJoined();
             isOfWitness = state.getWitness();
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
@@ -189,7 +192,7 @@ final class StoredState {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Returns a description of each time that the group lost its majority and was continued with one replica. */
+    /** Returns a description of each time that the group was restored, or continued with one replica. */
     List<String> continuations() {
         return group.stream()
                 .flatMap(config -> config.getContinuationsList().stream())
@@ -198,6 +201,10 @@ final class StoredState {
     }
 
     private static String describe(Continuation continuation) {
+        if (continuation.getOfBackup()) {
+            return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
+                    + " at " + Instant.ofEpochMilli(continuation.getTimeMillis());
+        }
         return "continued by " + continuation.getReplica() + " alone after entry " + continuation.getLastIndex()
                 + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
                 + Instant.ofEpochMilli(continuation.getTimeMillis());
@@ -213,6 +220,32 @@ final class StoredState {
         if (!version.includes(to)) {
             version = to;
             changed = true;
+        }
+    }
+
+    /** Returns the id of the group, or 0 if this replica has not recorded it. */
+    long groupId() {
+        return groupId;
+    }
+
+    /** Records the id of the group. Stored with the next write. */
+    void identify(long id) {
+        changed |= id != groupId;
+        groupId = id;
+    }
+
+    /** If this storage contains a backup up to this index, begins a new history when the group is formed. */
+    void beginHistoryIfRestored(Replica.Parts parts, long lastIndex) {
+        if (isRestored) {
+            storageId = parts.host().random().nextLong() | 1;
+            restore = Optional.of(Continuation.newBuilder()
+                    .setReplica(parts.self().value())
+                    .setStorageId(storageId)
+                    .setLastIndex(lastIndex)
+                    .setAuthor("a restore")
+                    .setTimeMillis(parts.host().wallMillis())
+                    .setOfBackup(true)
+                    .build());
         }
     }
 
@@ -246,7 +279,9 @@ final class StoredState {
      * @param exists whether the group existed before, so that the log will say when this replica may vote
      */
     void join(GroupConfig config, boolean exists) {
-        group = Optional.of(config);
+        group = Optional.of(
+                restore.map(begun -> config.toBuilder().addContinuations(begun).build())
+                        .orElse(config));
         hasJoined = exists;
         // If this replica has lost the storage of a founder, it is not that founder any more.
         if (exists) {
@@ -462,6 +497,7 @@ final class StoredState {
         state.addAllReplacedStorageIds(replaced);
         counts.writeTo(state);
         state.setJoined(hasJoined);
+        state.setGroupId(groupId);
         state.setWitness(isOfWitness);
         if (!version.equals(Version.FIRST)) {
             state.setVersion(EntryCodec.toProto(version));

@@ -14,16 +14,12 @@ import java.util.TreeSet;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
- * When all members support a higher version than the group has, the leader proposes an entry that raises it. The version
- * of the library rises only as far as the leader's options ask for a {@link Format}, because a rise ends the way back to
- * older builds. Loop lane only.
+ * When all members support a higher version than the group has, the leader proposes an entry that raises it. Loop lane
+ * only.
  */
 final class VersionAgreement {
     private final PeerId self;
-
-    /** The version that this replica supports, without the formats that its options do not ask for. */
     private final Version own;
-
     private final Map<PeerId, Version> supported = new HashMap<>();
 
     /** The highest version that this leader has proposed. */
@@ -34,9 +30,9 @@ final class VersionAgreement {
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
-    VersionAgreement(PeerId self, Version highest, ReplicaOptions options) {
+    VersionAgreement(PeerId self, Version own) {
         this.self = self;
-        own = highest.common(new Version(Format.wantedBy(options), highest.application()));
+        this.own = own;
     }
 
     /**

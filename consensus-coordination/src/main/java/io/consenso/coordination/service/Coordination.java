@@ -67,6 +67,7 @@ public final class Coordination implements AutoCloseable {
         RemoteState state = new RemoteState(remote, host);
         Coordination coordination = on(state.access(), state.machine(), options, host);
         coordination.client.onEnd(state::stop);
+        state.onFault(coordination.client::disconnected);
         state.poll();
         return coordination;
     }

@@ -247,6 +247,17 @@ final class CoordinationClient implements MachineObserver {
         });
     }
 
+    /** Tells the holders and the watchers that this process no longer follows the group. Any thread may call this. */
+    void disconnected(Throwable cause) {
+        execute(() -> {
+            if (!isClosed) {
+                monitor.forgetAll();
+                acquires.loseAll(cause);
+                watchers.ended(cause);
+            }
+        });
+    }
+
     /**
      * Releases every grant and gives up every request. Returns the same future for each call. It completes when the
      * group has removed them, or when the lease has expired. Any thread may call this.

@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -159,6 +160,13 @@ public final class CoordinationMachine implements StateMachine {
         if (Format1.removeWaiting(session, queues)) {
             recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
         }
+    }
+
+    /** Skips the tokens that an earlier history may have given out, at most one in each microsecond. */
+    @Override
+    public synchronized void historyBegan(long timeMillis) {
+        sequence = Math.max(sequence, TimeUnit.MILLISECONDS.toMicros(timeMillis));
+        recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
     }
 
     @Override

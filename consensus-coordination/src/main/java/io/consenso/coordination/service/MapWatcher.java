@@ -17,6 +17,14 @@ public interface MapWatcher {
         onJump();
     }
 
+    /**
+     * No further changes will be reported, because the remote client is closed or its group was restored or recovered.
+     * By default, calls {@link #onMissedChanges}.
+     */
+    default void onEnd(Throwable cause) {
+        onMissedChanges();
+    }
+
     /** @deprecated Implement {@link #onMissedChanges}, which calls this by default. By default, this logs an error. */
     @Deprecated
     default void onJump() {

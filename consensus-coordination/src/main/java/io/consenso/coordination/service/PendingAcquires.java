@@ -222,6 +222,14 @@ final class PendingAcquires {
         }
     }
 
+    /** Gives up every grant and fails every request, because this process no longer follows the group. */
+    void loseAll(Throwable failure) {
+        failWaiting(failure);
+        List.copyOf(acquires.values()).stream()
+                .filter(acquire -> acquire.stage() == Stage.HELD)
+                .forEach(this::lose);
+    }
+
     private void end(PendingAcquire acquire) {
         acquires.remove(acquire.id());
         deadlines.remove(acquire);

@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -32,10 +32,11 @@ final class RemoteState {
     private final Host.Lane lane;
     private final CoordinationMachine machine = new CoordinationMachine();
 
+    private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
+
     // Guarded by this.
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private long knownIndex = -1;
-    private Optional<Throwable> fault = Optional.empty();
     private boolean isStopped;
 
     /** A reply that waits until the copy has reached this index. */
@@ -50,14 +51,20 @@ final class RemoteState {
         return machine;
     }
 
+    /** Runs the action when the copy can no longer follow the group. */
+    void onFault(Consumer<Throwable> action) {
+        var unused = fault.thenAccept(action);
+    }
+
     GroupAccess access() {
         return new GroupAccess(this::propose, client::query);
     }
 
     /** The lock keeps the replies in the order of the commands, also if one arrives before its callback is set. */
     private synchronized CompletableFuture<Bytes> propose(Bytes command) {
-        return fault.map(CompletableFuture::<Bytes>failedFuture)
-                .orElseGet(() -> client.propose(command).thenCompose(this::hold));
+        return fault.isDone()
+                ? CompletableFuture.failedFuture(fault.join())
+                : client.propose(command).thenCompose(this::hold);
     }
 
     private synchronized CompletableFuture<Bytes> hold(Bytes reply) {
@@ -143,7 +150,7 @@ final class RemoteState {
         for (Held next : take(first -> isStopped || first.index() <= knownIndex)) {
             next.future().complete(next.reply());
         }
-        if (isFailed()) {
+        if (fault.isDone()) {
             abandon(Long.MAX_VALUE);
         }
     }
@@ -157,9 +164,7 @@ final class RemoteState {
             lane.after(CoordinationClient.RETRY_NANOS, this::poll);
             return;
         }
-        synchronized (this) {
-            fault = Optional.of(failure);
-        }
+        fault.complete(failure);
         release();
     }
 
@@ -169,10 +174,6 @@ final class RemoteState {
                     .completeExceptionally(
                             new ConsensusException.OutcomeUnknown("applied, but the state after it has not arrived"));
         }
-    }
-
-    private synchronized boolean isFailed() {
-        return fault.isPresent();
     }
 
     private synchronized List<Held> take(Predicate<Held> condition) {

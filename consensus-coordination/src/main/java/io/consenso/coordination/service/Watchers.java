@@ -51,6 +51,10 @@ final class Watchers {
         firsts.getOrDefault(queue, List.of()).forEach(Runnable::run);
     }
 
+    void ended(Throwable cause) {
+        maps.values().forEach(all -> all.forEach(watch -> watch.watcher.onEnd(cause)));
+    }
+
     void missedChanges() {
         maps.values().forEach(all -> all.forEach(watch -> watch.watcher.onMissedChanges()));
         firsts.keySet().forEach(this::firstChanged);

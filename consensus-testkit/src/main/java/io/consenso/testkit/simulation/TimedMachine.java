@@ -42,6 +42,10 @@ abstract class TimedMachine {
         machine.versionRaised(version);
     }
 
+    public void historyBegan(long timeMillis) {
+        machine.historyBegan(timeMillis);
+    }
+
     public void sessionExpired(long session, long timeMillis) {
         machine.sessionExpired(session, timeMillis);
     }

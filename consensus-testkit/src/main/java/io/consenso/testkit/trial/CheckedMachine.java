@@ -104,6 +104,10 @@ final class CheckedMachine<S extends ReplicatedState> {
             machine.versionRaised(to);
         }
 
+        public void historyBegan(long timeMillis) {
+            machine.historyBegan(timeMillis);
+        }
+
         public void sessionExpired(long session, long timeMillis) {
             machine.sessionExpired(session, timeMillis);
         }

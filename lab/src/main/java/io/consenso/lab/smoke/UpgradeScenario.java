@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
+import io.consenso.runtime.ReplicaOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import redis.clients.jedis.Jedis;
  */
 final class UpgradeScenario implements Smoke.Scenario {
     private static final int WRITERS = 4;
+    private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
     private static final String COMPRESS = "--compress-snapshots";
     private static final String INSTALLED = "snapshot installed";
 
@@ -103,8 +105,8 @@ final class UpgradeScenario implements Smoke.Scenario {
 
         void raiseLibrary() throws Exception {
             restart(a, builds.currentWith(COMPRESS));
-            awaitEverywhere("library_version");
-            requireVersion(2, 1);
+            awaitEverywhere("library_version", LIBRARY);
+            requireVersion(LIBRARY, 1);
             awaitSnapshotsAfter(b.number("commit_index"));
             requireSnapshot(b, true);
             startFromSnapshot(b, upgraded);
@@ -114,14 +116,15 @@ final class UpgradeScenario implements Smoke.Scenario {
             a.stop();
             a.start(Builds.RELEASED);
             cluster.await("the end of the old build", () -> !a.isRunning());
-            if (a.timesLogged("the group uses version 1 of the application and version 2 of the library") == 0) {
+            if (a.timesLogged("the group uses version 1 of the application and version " + LIBRARY + " of the library")
+                    == 0) {
                 throw new IllegalStateException("the log of " + a.id() + " does not say why it did not start");
             }
         }
 
         void raiseApplication() throws Exception {
             start(a, upgraded);
-            awaitEverywhere("version");
+            awaitEverywhere("version", 2);
         }
 
         private void restart(NodeProcess node, Map<String, String> build) throws Exception {
@@ -150,10 +153,10 @@ final class UpgradeScenario implements Smoke.Scenario {
                             .allMatch(node -> node.number("snapshot_index") > index));
         }
 
-        private void awaitEverywhere(String field) throws InterruptedException {
+        private void awaitEverywhere(String field, int value) throws InterruptedException {
             cluster.await(
-                    field + " 2 on all nodes",
-                    () -> cluster.nodes().stream().allMatch(node -> node.number(field) == 2));
+                    field + " " + value + " on all nodes",
+                    () -> cluster.nodes().stream().allMatch(node -> node.number(field) == value));
         }
 
         /** Checks the version of the group on a node of the current build. */

@@ -32,6 +32,34 @@ final class IdentityMutants {
                         "StoredState",
                         "RuntimeState.newBuilder().setStorageId(storageId)",
                         "RuntimeState.newBuilder()",
-                        "ReplicaStorageIdTest#aMemberThatHasRemovedTheDataOfItsGroupHasNoVote"));
+                        "ReplicaStorageIdTest#aMemberThatHasRemovedTheDataOfItsGroupHasNoVote"),
+                mutant(
+                        "restore-keeps-the-history",
+                        "A restored backup begins a new history.",
+                        "Replica",
+                        "state.beginHistoryIfRestored(parts, newest.get().meta().index());",
+                        "",
+                        "GroupIdentityTest#aClientFailsAfterARestoreAndANewOneWorks"),
+                mutant(
+                        "command-before-the-history",
+                        "The entry that begins a history precedes its commands.",
+                        "ReplicaLoop",
+                        "if (!awaitsIdentity()) {",
+                        "if (true) {",
+                        "GroupIdentityTest#noCommandOvertakesTheBeginningOfAHistory"),
+                mutant(
+                        "identity-logged-for-an-older-build",
+                        "The log gets an identity only when all members understand it.",
+                        "IdentityProposal",
+                        "|| !Format.IDENTITY.isWritten(parts.options(), group)",
+                        "",
+                        "GroupIdentityTest#aClientThatHasUsedAGroupWithoutAnIdContinuesAfterTheUpgrade"),
+                mutant(
+                        "data-of-another-group-added",
+                        "A replica with the id of another group does not become a member.",
+                        "GroupFormation",
+                        "isSame &= own == 0 ||",
+                        "isSame &= true ||",
+                        "GroupIdentityTest#aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded"));
     }
 }

@@ -60,13 +60,6 @@ final class VersionMutants {
                         "Format",
                         "isWanted.test(options) && isPartOf(group)",
                         "isWanted.test(options)",
-                        "ReplicaFormatTest#theOldFormatIsWrittenWhileOneMemberIsOld"),
-                mutant(
-                        "version-raised-for-no-format",
-                        "The version of the library rises only for a format that the options ask for.",
-                        "VersionAgreement",
-                        "Format.wantedBy(options)",
-                        "Format.NEWEST",
-                        "ReplicaFormatTest#aGroupThatAsksForNoNewFormatKeepsTheFirstVersion"));
+                        "ReplicaFormatTest#theOldFormatIsWrittenWhileOneMemberIsOld"));
     }
 }

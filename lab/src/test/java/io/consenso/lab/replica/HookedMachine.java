@@ -34,6 +34,7 @@ final class HookedMachine implements StateMachine {
         Runnable restore = () -> {};
         Consumer<Integer> version = version -> {};
         final List<Long> expired = new ArrayList<>();
+        Runnable history = () -> {};
         int applies;
         int queries;
         int snapshots;
@@ -67,6 +68,11 @@ final class HookedMachine implements StateMachine {
     @Override
     public void versionRaised(int version) {
         hooks.version.accept(version);
+    }
+
+    @Override
+    public void historyBegan(long timeMillis) {
+        hooks.history.run();
     }
 
     @Override

@@ -103,6 +103,8 @@ class RemoteClientTest extends ReplicaTest {
 
     @Test
     void aClientDoesNotUseItsSessionIdInAGroupThatWasFormedAgain() {
+        // Without an id of the group, the client cannot tell that it is another one.
+        options.libraryVersion(1);
         PeerId only = start(1);
         execute("old group");
         cluster.loseDisk(only);

@@ -44,20 +44,17 @@ class ReplicaFormatTest extends ReplicaTest {
     }
 
     @Test
-    void aGroupThatAsksForNoNewFormatKeepsTheFirstVersion() {
+    void aFormatThatTheOptionsDoNotAskForIsNotWritten() {
         options.compressSnapshots(false);
         PeerId leader = startHolding(1);
-        run(5_000);
-        assertThat(cluster.peers()).allMatch(peer -> version(peer).equals(Version.FIRST));
+        awaitRise(cluster.peers());
         assertThat(writesCompressed(leader)).isFalse();
-        restartHeld(leader);
-        assertAllAgree();
     }
 
     @Test
-    void aRiseOfTheApplicationLeavesTheLibraryAlone() {
-        options.compressSnapshots(false).version(2);
-        PeerId leader = startHolding(1);
+    void aRiseOfTheApplicationLeavesAHeldLibraryAlone() {
+        options.version(2);
+        PeerId leader = startHolding(1, LAST);
         run(5_000);
         assertThat(version(leader)).isEqualTo(new Version(1, 2));
     }

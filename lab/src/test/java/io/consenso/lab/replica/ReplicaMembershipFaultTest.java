@@ -306,6 +306,8 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         propose(leader, "before");
         List<PeerId> down = others(leader).subList(0, 2);
         PeerId removed = others(leader).get(2);
+        // An answer that is still on its way would count as a sign of life.
+        run(150);
         down.forEach(cluster::crash);
         assertThat(failureOf(cluster.changeMembership(leader, now -> now.without(removed))))
                 .isInstanceOf(ConsensusException.ChangeRefused.class)

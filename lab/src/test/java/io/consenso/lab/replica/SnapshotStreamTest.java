@@ -53,7 +53,7 @@ class SnapshotStreamTest extends ClusterTest<SnapshotStreamTest.Blob> {
                 PeerId only = start(1, 1);
                 byte[] state = new byte[length];
                 new Random(length).nextBytes(state);
-                runUntil(() -> cluster.status(only).version().library() == (compresses ? 2 : 1));
+                runUntil(() -> cluster.status(only).version().library() > 1);
                 cluster.await(cluster.propose(only, Bytes.wrap(state)), SOON);
                 checkpoint(only);
                 cluster.crash(only);

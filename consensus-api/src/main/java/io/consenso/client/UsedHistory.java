@@ -1,0 +1,53 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.client;
+
+import io.consenso.GroupIdentity;
+import io.consenso.runtime.IdentityCodec;
+import io.consenso.runtime.proto.ClientReply;
+import java.util.Optional;
+
+/**
+ * The history that a client uses: that of the first leader that it finds, or of the first replica that answers a query.
+ * It never changes, because another history lacks what the client has written and read.
+ */
+final class UsedHistory {
+    private volatile Optional<GroupIdentity> used = Optional.empty();
+
+    /** How the sender of a reply is related to the history. */
+    enum Relation {
+        /** It has the same identity, or the client has none yet. */
+        SAME,
+        /** It does not know the id of its group. */
+        UNKNOWN,
+        /** It belongs to another group or history. */
+        OTHER
+    }
+
+    /** Returns the identity, or empty until the first use. Any thread. */
+    Optional<GroupIdentity> get() {
+        return used;
+    }
+
+    /** Returns whether replies can be told from those of every other group. */
+    boolean hasGroupId() {
+        return used.isPresent() && used.get().groupId() != 0;
+    }
+
+    /** Compares the sender of a reply with the history. Takes its identity if that is the first or a more complete one. */
+    Relation meet(ClientReply reply) {
+        if (!reply.hasIdentity()) {
+            // A group without an id may have members with an older build.
+            return hasGroupId() ? Relation.UNKNOWN : Relation.SAME;
+        }
+        GroupIdentity sender = IdentityCodec.decode(reply.getIdentity());
+        if (used.isPresent() && !sender.confirms(used.get())) {
+            return sender.differsFrom(used.get()) ? Relation.OTHER : Relation.UNKNOWN;
+        }
+        boolean isAnswer = reply.hasResults() || reply.getReplyCase() == ClientReply.ReplyCase.REPLY_NOT_SET;
+        if (!hasGroupId() && (isAnswer || reply.getLocation().getLeads())) {
+            used = Optional.of(sender);
+        }
+        return Relation.SAME;
+    }
+}

@@ -1,0 +1,54 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.GroupIdentity;
+import io.consenso.Version;
+import java.util.Optional;
+
+/**
+ * Decides on the leader when the log needs an entry with the identity of the group: once to give the group its id, and
+ * once at the beginning of each history. Loop lane only.
+ */
+final class IdentityProposal {
+    private final Replica.Parts parts;
+    private boolean isProposed;
+
+    IdentityProposal(Replica.Parts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Returns whether a new history still lacks its entry, which must precede its commands.
+     *
+     * @param logged the identity at the applied position
+     */
+    boolean isUrgent(GroupIdentity logged) {
+        return !isProposed
+                && logged.historyId() != parts.identity().get().orElse(logged).historyId()
+                && Format.IDENTITY.isPartOf(parts.version());
+    }
+
+    /**
+     * Returns the identity that the leader must propose now, once.
+     *
+     * @param group the version that the group has, or gets with this entry
+     */
+    Optional<GroupIdentity> next(GroupIdentity logged, Version group) {
+        if (isProposed
+                || !Format.IDENTITY.isWritten(parts.options(), group)
+                || (logged.groupId() != 0 && !isUrgent(logged))) {
+            return Optional.empty();
+        }
+        isProposed = true;
+        GroupIdentity known = parts.identity().get().orElseThrow();
+        long groupId =
+                known.groupId() != 0 ? known.groupId() : parts.host().random().nextLong() | 1;
+        return Optional.of(new GroupIdentity(groupId, known.historyId()));
+    }
+
+    /** Allows the proposal to be repeated, because it may be lost. A second entry has no effect. */
+    void mayBeLost() {
+        isProposed = false;
+    }
+}

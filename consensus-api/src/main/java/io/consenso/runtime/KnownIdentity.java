@@ -1,0 +1,83 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.GroupIdentity;
+import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.proto.GroupConfig;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * What a replica knows about the identity of its group. Thread-safe.
+ *
+ * <p>One replica begins a history alone, so its id is part of the configuration that every member receives when it joins.
+ * The id of the group needs an agreement of the founders, so it comes from the log.
+ */
+final class KnownIdentity {
+    private volatile long groupId;
+    private volatile Optional<GroupIdentity> identity = Optional.empty();
+
+    /** Returns the identity, or empty if this replica is not a member yet. */
+    Optional<GroupIdentity> get() {
+        return identity;
+    }
+
+    /** Returns the id of the group, or 0 if it is unknown. */
+    long groupId() {
+        return groupId;
+    }
+
+    synchronized void joined(GroupConfig group) {
+        int count = group.getContinuationsCount();
+        long historyId = count == 0 ? 0 : group.getContinuations(count - 1).getStorageId();
+        identity = Optional.of(new GroupIdentity(groupId, historyId));
+    }
+
+    /** Records the committed id of the group, unless it is 0. Throws if another one is known. */
+    synchronized void learn(long id) {
+        if (id != 0 && id != groupId) {
+            InvariantViolation.check(groupId == 0, "the log or the snapshot belongs to another group of the same name");
+            groupId = id;
+            identity = identity.map(known -> new GroupIdentity(id, known.historyId()));
+        }
+    }
+
+    /**
+     * Runs a query for a position of this history, or rejects it.
+     *
+     * @param atIndex runs a query after the index of the position is applied
+     */
+    CompletableFuture<Bytes> query(
+            GroupIdentity history, Bytes query, Function<Bytes, CompletableFuture<Bytes>> atIndex) {
+        if (identity.filter(own -> own.confirms(history) || own.differsFrom(history))
+                .isPresent()) {
+            return queryIfConfirmed(history, query, atIndex);
+        }
+        // The entries up to the index may contain the id.
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
+        var unused = atIndex.apply(Reads.BARRIER)
+                .thenCompose(reached -> queryIfConfirmed(history, query, atIndex))
+                .whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        answer.complete(reply);
+                    } else {
+                        answer.completeExceptionally(failure.getCause());
+                    }
+                });
+        return answer;
+    }
+
+    private CompletableFuture<Bytes> queryIfConfirmed(
+            GroupIdentity history, Bytes query, Function<Bytes, CompletableFuture<Bytes>> atIndex) {
+        GroupIdentity own = identity.orElseThrow();
+        return own.confirms(history)
+                ? atIndex.apply(query)
+                : CompletableFuture.failedFuture(
+                        new ConsensusException.Rejected("the position is of " + history + ", but this replica is of "
+                                + own + ": another group, or one that was restored or recovered"));
+    }
+}
