@@ -119,10 +119,6 @@ public final class Replica implements AutoCloseable {
                 setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
         ReplicaOptions options = parts.options();
         new FrameLimit(parts.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());
-        parts.storage()
-                .reuseGroup(
-                        parts.group(),
-                        StoredState.emptyWithId(parts.host().random().nextLong() | 1));
         Log stored = parts.storage().log(parts.group());
         StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine);
         state.group().ifPresent(setup::requireFits);
@@ -750,6 +746,8 @@ public final class Replica implements AutoCloseable {
             node.acquire(group);
             Replica replica;
             try {
+                long storageIdIfRemoved = node.host().random().nextLong() | 1;
+                node.storage().reuseGroup(group, StoredState.emptyWithId(storageIdIfRemoved));
                 Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
                 replica = new Replica(parts(node), new GroupSetup<>(founders, protocol, replication));
             } catch (Throwable t) {
