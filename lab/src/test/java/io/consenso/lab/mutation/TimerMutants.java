@@ -26,6 +26,13 @@ final class TimerMutants {
                         "return notice.getEpoch() >= progress.epoch() ||",
                         "return true ||",
                         "ReplicaStopNoticeTest#noticesOfAnEarlierEpochDeposeNoLeader"),
+                new Mutant(
+                                "stop-notice-ends-the-lease",
+                                "A leader that was elected early, after a notice, waits for the lease of the last one.",
+                                "io/consenso/raft/LeaseGuard.java",
+                                "node.now() >= endsAt ? Long.MAX_VALUE",
+                                "node.now() >= endsAt - durationNanos / 4 ? Long.MAX_VALUE")
+                        .foundBy("ReplicaStopNoticeTest#aWrongNoticeShortensNoLease"),
                 mutant(
                         "stop-not-announced",
                         "Listeners learn that a halted replica does not lead.",

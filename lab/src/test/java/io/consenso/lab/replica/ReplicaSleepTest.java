@@ -221,7 +221,9 @@ class ReplicaSleepTest extends ReplicaTest {
         PeerId leader = startWithShortTimeout();
         long epoch = cluster.status(leader).epoch();
         for (int i = 0; i < 300; i++) {
-            others(leader).forEach(peer -> cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL));
+            for (PeerId peer : others(leader)) {
+                var unused = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
+            }
             run(10);
         }
         assertThat(cluster.leader()).contains(leader);

@@ -83,7 +83,7 @@ class ReplicaStopNoticeTest extends ReplicaTest {
         halt(startWithLeases());
         PeerId leader = startWithLeases();
         PeerId other = others(leader).get(0);
-        long before = readByLease(leader).join().toLong();
+        long before = cluster.await(readByLease(leader), SOON).toLong();
         assertThat(notices).containsOnlyKeys(others(leader));
         node(leader)
                 .run(() ->
