@@ -9,6 +9,7 @@ import io.consenso.Role;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,32 @@ class ReplicaDiskTest extends ReplicaTest {
         propose(leader, "c");
         run(1_500);
         assertThat(cluster.leader()).isPresent().isNotEqualTo(Optional.of(leader));
+    }
+
+    @Test
+    void aPreferredLeaderWhoseDiskHangsDelaysNoCommandAndLeadsAgainLater() {
+        PeerId preferred = PeerId.of("n1");
+        options.preferredLeaders(List.of(preferred));
+        startBounded(1);
+        runUntil(() -> cluster.leader().equals(Optional.of(preferred)));
+        PeerId other = others(preferred).get(0);
+        propose(other, "b");
+        node(preferred).disk().stall(Duration.ofSeconds(120));
+
+        int delayed = 0;
+        for (int i = 0; i < 200; i++) {
+            long before = simulation.now();
+            propose(other, "c");
+            delayed += simulation.now() - before > Duration.ofMillis(100).toNanos() ? 1 : 0;
+            run(500);
+        }
+
+        assertThat(delayed).isZero();
+        for (int i = 0; i < 20; i++) {
+            propose(other, "d");
+            run(5_000);
+        }
+        assertThat(cluster.leader()).contains(preferred);
     }
 
     /** The followers complete a write seconds before the leader does, because their writes begin at other times. */
