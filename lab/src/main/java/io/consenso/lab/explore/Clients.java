@@ -32,7 +32,6 @@ final class Clients {
 
         long lastWritten;
         long lastRead;
-        int history = -1;
 
         User(PeerId peer) {
             this.peer = peer;
@@ -42,9 +41,9 @@ final class Clients {
             return peer.equals(RemoteProcess.ID);
         }
 
-        /** Returns the history that must answer. The remote client stays with the first one that has answered. */
+        /** Returns the history that must answer. The remote client stays with the first one. */
         History expected() {
-            return isRemote() ? group.history(Math.max(0, history)) : group.history(peer);
+            return isRemote() ? group.firstHistory() : group.history(peer);
         }
 
         void write() {
@@ -87,11 +86,10 @@ final class Clients {
 
         private boolean isOf(History asked, Bytes reply) {
             int answered = LedgerMachine.Reply.of(reply).history();
-            if (isRemote() && history >= 0 && history != answered) {
+            if (answered != asked.number()) {
                 violations.accept(
-                        new Violation(Violation.Promise.ONE_HISTORY, "the remote client has answers of two histories"));
+                        new Violation(Violation.Promise.ONE_HISTORY, peer + " has an answer of another history"));
             }
-            history = answered;
             return answered == asked.number();
         }
 

@@ -40,6 +40,7 @@ final class Group {
     static final String NAME = "default";
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
     static final Duration SLEEP_AFTER = Duration.ofMillis(500);
+    static final int LIBRARY_VERSION = ReplicaOptions.defaults().libraryVersion();
 
     /** A write that takes no time needs no switch between threads. Slow disks are a fault of their own. */
     private static final DiskOptions INSTANT =
@@ -102,7 +103,7 @@ final class Group {
         if (upgraded.contains(peer)) {
             options.version(2).compressSnapshots(true);
         } else if (script.has(Step.Upgrade.class)) {
-            options.libraryVersion(1);
+            options.libraryVersion(LIBRARY_VERSION - 1);
         }
         return options.build();
     }
@@ -150,13 +151,13 @@ final class Group {
         return histories.get(histories.size() - 1);
     }
 
-    History history(int number) {
-        return histories.get(number);
+    History firstHistory() {
+        return histories.get(0);
     }
 
     /** Returns the history of a replica. Replicas that join belong to the last one. */
     History history(PeerId peer) {
-        return script.founders().without(restored).contains(peer) ? histories.get(0) : history();
+        return script.founders().without(restored).contains(peer) ? firstHistory() : history();
     }
 
     /** Returns the running replica of the last history that leads with the highest epoch. */
@@ -176,6 +177,13 @@ final class Group {
     boolean hasKeptDisk(PeerId peer, Membership members) {
         long listed = members.member(peer).storageId();
         return listed == 0 ? !emptied.contains(peer) : Objects.equals(storageIds.get(peer), listed);
+    }
+
+    /** Returns whether a founder with an empty disk has met the restored group, and refuses its voters as it must. */
+    boolean isExplained(PeerId halted, Throwable cause) {
+        return emptied.contains(halted)
+                && !history(halted).equals(history())
+                && String.valueOf(cause.getMessage()).contains("all members must have the same");
     }
 
     /** Fails the power of these replicas, and starts all others that are down. */

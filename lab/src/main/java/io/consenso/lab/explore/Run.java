@@ -192,9 +192,11 @@ final class Run {
 
     private void await(BooleanSupplier condition, Duration limit) {
         simulation.runUntil(() -> violation.isPresent() || condition.getAsBoolean(), limit);
-        group.cluster()
-                .halted()
-                .forEach((peer, cause) -> violate(new Violation(Violation.Promise.NO_HALT, peer + ": " + cause)));
+        group.cluster().halted().forEach((peer, cause) -> {
+            if (!group.isExplained(peer, cause)) {
+                violate(new Violation(Violation.Promise.NO_HALT, peer + ": " + cause));
+            }
+        });
     }
 
     private void fail(Violation.Promise promise, String what) {

@@ -134,7 +134,7 @@ interface Step {
         public CompletableFuture<Boolean> attempt(Group group) {
             return onLeader(group, replica -> {
                 var version = replica.status().version();
-                return done(version.application() > 1 && version.library() > 1);
+                return done(version.application() > 1 && version.library() == Group.LIBRARY_VERSION);
             });
         }
     }
