@@ -32,6 +32,7 @@ final class Leader extends RaftRole {
     private final ReadRounds reads;
     private final Window uncommitted = new Window();
     private final long noopIndex;
+    private Quorum readQuorum;
     private long heartbeatAt;
     private @Nullable PeerProgress successor;
     private boolean isSuccessorTold;
@@ -48,6 +49,7 @@ final class Leader extends RaftRole {
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         guard = new LeaseGuard(node, lease, isSuccessor);
         reads = new ReadRounds(node::commitIndex, new ReadAnswers(node), lease);
+        readQuorum = node.quorum();
         noopIndex = node.log().lastIndex() + 1;
         node.append(new Entry(noopIndex, node.term(), Entry.Kind.NOOP, Bytes.EMPTY));
         heartbeatAt = node.now() + node.options().heartbeatInterval().toNanos();
@@ -164,7 +166,7 @@ final class Leader extends RaftRole {
         isSuccessorTold = false;
     }
 
-    /** Records that the peer has sent a message of this term. */
+    /** Records that the peer has answered a message of this leader. */
     void heard(PeerId from) {
         replication.heard(from);
     }
@@ -225,6 +227,11 @@ final class Leader extends RaftRole {
 
     @Override
     void beforePoll() {
+        if (!readQuorum.equals(node().quorum())) {
+            // The open rounds may need no further answer.
+            readQuorum = node().quorum();
+            confirmReads();
+        }
         // A leader knows the commit index only after it has committed an entry of its own term (6.4, step 1).
         if (node().commitIndex() >= noopIndex && reads.open()) {
             heartbeat();

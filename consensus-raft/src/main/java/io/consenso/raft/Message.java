@@ -19,6 +19,9 @@ sealed interface Message {
     /** A message that only the leader of its term sends. */
     sealed interface FromLeader extends Message {}
 
+    /** An answer to a message of the leader. Unlike a request, it shows that the sender hears the leader. */
+    sealed interface ToLeader extends Message {}
+
     /** A candidate's request for a vote or a pre-vote. */
     sealed interface ElectionRequest extends Message {
         /** Returns the last position in the candidate's log. */
@@ -94,7 +97,7 @@ sealed interface Message {
     }
 
     /** Confirms that the follower's log is durable and equal to the leader's log up to and including {@code match}. */
-    record AppendAccepted(long term, long match) implements Message {
+    record AppendAccepted(long term, long match) implements ToLeader {
         public AppendAccepted {
             requireNotNegative(term, match);
         }
@@ -107,7 +110,7 @@ sealed interface Message {
      * @param conflict the highest position in the follower's log, at or below {@code previousIndex}, whose term is not
      *     above the term of the previous position; the two logs differ everywhere between the two indexes
      */
-    record AppendRejected(long term, long previousIndex, LogPosition conflict) implements Message {
+    record AppendRejected(long term, long previousIndex, LogPosition conflict) implements ToLeader {
         public AppendRejected {
             requireNotNegative(term, previousIndex);
         }
@@ -129,7 +132,7 @@ sealed interface Message {
      * Confirms that the sender still followed the leader when it received the heartbeat of that round. Says nothing
      * about the sender's log.
      */
-    record HeartbeatReply(long term, long round) implements Message {
+    record HeartbeatReply(long term, long round) implements ToLeader {
         public HeartbeatReply {
             requireNotNegative(term, round);
         }
@@ -180,7 +183,7 @@ sealed interface Message {
      * Confirms that the follower's snapshot and log are durable and together equal to the leader's log up to {@code
      * index}.
      */
-    record SnapshotInstalled(long term, long index) implements Message {
+    record SnapshotInstalled(long term, long index) implements ToLeader {
         public SnapshotInstalled {
             requireNotNegative(term, index);
         }

@@ -91,7 +91,7 @@ final class RaftEngine implements Engine<Message> {
             node.setHardState(message.term(), Optional.empty());
             become(new Follower(node));
         }
-        if (role instanceof Leader leader) {
+        if (role instanceof Leader leader && message instanceof Message.ToLeader) {
             leader.heard(from);
         }
         dispatch(from, message);

@@ -78,7 +78,7 @@ final class Replication {
         return peer;
     }
 
-    /** Records that the peer has sent a message of this term. */
+    /** Records that the peer has answered a message of this leader. */
     void heard(PeerId from) {
         PeerProgress peer = peers.get(from);
         if (peer != null) {

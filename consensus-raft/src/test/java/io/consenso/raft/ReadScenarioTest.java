@@ -12,6 +12,7 @@ import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import io.consenso.testkit.engine.Envelope;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests linearizable reads (6.4) with scenarios in which other implementations had bugs. */
@@ -104,5 +105,19 @@ class ReadScenarioTest {
         assertThat(harness.poll().progress().reads()).containsExactly(new ReadGrant(1, 1));
         harness.receive(N2, new Message.HeartbeatReply(1, 2));
         assertThat(harness.poll().progress().reads()).containsExactly(new ReadGrant(2, 1));
+    }
+
+    /** No peer answers the open rounds any more. */
+    @Test
+    void aLeaderThatBecomesTheOnlyVoterAnswersTheWaitingReads() {
+        EngineCluster<Message> cluster = RaftClusters.ledByFirst(2);
+        EngineReplica<Message> leader = cluster.n(1);
+        leader.changeMembership(now -> now.without(cluster.n(2).id()));
+        List<Long> reads = List.of(leader.read(), leader.read(), leader.read());
+        cluster.drop(envelope -> envelope.message() instanceof Message.Heartbeat);
+        cluster.settle();
+        cluster.n(2).crash(0);
+        cluster.run(T);
+        assertThat(leader.granted()).extracting(ReadGrant::readId).containsExactlyElementsOf(reads);
     }
 }

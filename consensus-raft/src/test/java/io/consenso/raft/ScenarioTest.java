@@ -343,4 +343,18 @@ class ScenarioTest {
         assertThat(cluster.n(1).appliedPayloads()).containsExactly("ghost");
         assertThat(cluster.n(1).refused()).isEmpty();
     }
+
+    /** The followers that still hear the leader refuse every pre-vote, so the leader must stop. */
+    @Test
+    void r08_aLeaderThatAMajorityDoesNotHearStepsDownAlthoughItReceivesRequests() {
+        EngineCluster<Message> cluster = RaftClusters.ledByFirst(3);
+        cluster.cut(cluster.n(1), cluster.n(2));
+        cluster.cut(cluster.n(1), cluster.n(3));
+        cluster.cutBoth(cluster.n(2), cluster.n(3));
+        for (int i = 0; i < 6; i++) {
+            cluster.n(2).read();
+            cluster.run(T / 5);
+        }
+        assertThat(cluster.n(1).isLeader()).isFalse();
+    }
 }

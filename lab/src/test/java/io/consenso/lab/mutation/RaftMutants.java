@@ -148,7 +148,21 @@ final class RaftMutants {
                         "Leader",
                         "return sinceLastTickNanos > timeout || node().now() - heardAt >= timeout;",
                         "return false;",
-                        "ScenarioTest#r08_aLeaderThatReceivesNothingStepsDown"));
+                        "ScenarioTest#r08_aLeaderThatReceivesNothingStepsDown"),
+                mutant(
+                        "requests-count-for-check-quorum",
+                        "Only an answer shows that a voter hears the leader.",
+                        "RaftEngine",
+                        "&& message instanceof Message.ToLeader",
+                        "",
+                        "ScenarioTest#r08_aLeaderThatAMajorityDoesNotHearStepsDownAlthoughItReceivesRequests"),
+                mutant(
+                        "reads-wait-for-removed-voters",
+                        "A leader checks the open rounds of reads when the voters change.",
+                        "Leader",
+                        "if (!readQuorum.equals(node().quorum())) {",
+                        "if (readQuorum.others().size() < 0) {",
+                        "ReadScenarioTest#aLeaderThatBecomesTheOnlyVoterAnswersTheWaitingReads"));
     }
 
     private static List<Mutant> terms() {
