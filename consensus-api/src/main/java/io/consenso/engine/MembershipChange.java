@@ -55,6 +55,15 @@ public final class MembershipChange {
         return Optional.empty();
     }
 
+    /** Returns how many members have ever been numbered after {@link #begin}. */
+    public static int numberedAfter(Membership current, Membership requested) {
+        Membership kept = current.withoutChange();
+        return current.numbered()
+                + (int) requested.members().keySet().stream()
+                        .filter(peer -> !kept.contains(peer))
+                        .count();
+    }
+
     /** Returns the first step of the change, for the log entry at {@code index}. */
     public static Membership begin(Membership current, Membership requested, long index) {
         SortedMap<PeerId, Member> members =

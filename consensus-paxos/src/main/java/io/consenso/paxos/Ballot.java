@@ -12,24 +12,36 @@ package io.consenso.paxos;
  * it draws a new random incarnation.
  *
  * <p>Layout: 39 bits for the round, 10 bits for the member, 14 bits for the incarnation. Members are numbered from 1.
+ *
+ * <p>The member bits are 0 for members above {@link #EARLY_MEMBERS_MAX}. Their number takes the bits of the incarnation
+ * and the lowest 6 bits of the round, so each of them uses only every 64th round. They need no incarnation: only a
+ * founder can replace its storage and keep its number.
  */
 final class Ballot {
     /** Lower than every ballot. */
     static final long ZERO = 0;
 
-    static final int MEMBERS_MAX = (1 << 10) - 1;
     private static final int INCARNATION_BITS = 14;
     private static final int MEMBER_BITS = 10;
+    private static final int ROUND_CLASSES = 64;
     private static final long ROUND_MAX = (1L << (63 - INCARNATION_BITS - MEMBER_BITS)) - 1;
 
     /** The number of possible incarnations. */
     static final int INCARNATIONS = 1 << INCARNATION_BITS;
 
+    /** The highest number that fits into the member bits. Builds before version 3 of the library know no other. */
+    static final int EARLY_MEMBERS_MAX = (1 << MEMBER_BITS) - 1;
+
+    static final int MEMBERS_MAX = EARLY_MEMBERS_MAX + ROUND_CLASSES * INCARNATIONS;
+
     private Ballot() {}
 
+    /** Returns the first ballot of the member in this round or a later one. */
     static long of(long round, int member, int incarnation) {
+        int late = member - EARLY_MEMBERS_MAX - 1;
+        long own = late < 0 ? round : round + Math.floorMod(late / INCARNATIONS - round, ROUND_CLASSES);
         if (round < 1
-                || round > ROUND_MAX
+                || Math.max(round, own) > ROUND_MAX
                 || member < 1
                 || member > MEMBERS_MAX
                 || incarnation < 0
@@ -37,7 +49,8 @@ final class Ballot {
             throw new IllegalArgumentException(
                     "invalid ballot: round " + round + ", member " + member + ", incarnation " + incarnation);
         }
-        return (round << (MEMBER_BITS + INCARNATION_BITS)) | ((long) member << INCARNATION_BITS) | incarnation;
+        int owner = late < 0 ? (member << INCARNATION_BITS) | incarnation : late % INCARNATIONS;
+        return (own << (MEMBER_BITS + INCARNATION_BITS)) | owner;
     }
 
     static long round(long ballot) {
@@ -46,7 +59,13 @@ final class Ballot {
 
     /** Returns the number of the member that owns the ballot, or 0 for {@link #ZERO}. */
     static int member(long ballot) {
-        return (int) (ballot >>> INCARNATION_BITS) & MEMBERS_MAX;
+        int early = (int) (ballot >>> INCARNATION_BITS) & EARLY_MEMBERS_MAX;
+        if (early > 0 || round(ballot) == 0) {
+            return early;
+        }
+        return EARLY_MEMBERS_MAX
+                + 1
+                + (int) ((round(ballot) % ROUND_CLASSES) * INCARNATIONS + (ballot & (INCARNATIONS - 1)));
     }
 
     static String toString(long ballot) {

@@ -27,6 +27,9 @@ import java.util.Set;
  * </ol>
  */
 final class MembershipProposer {
+    /** The version of the library that knows members above {@link Ballot#EARLY_MEMBERS_MAX}. */
+    private static final int LATE_MEMBERS_VERSION = 3;
+
     private final Node node;
     private final Learner learner;
     private final Promises promises;
@@ -91,7 +94,27 @@ final class MembershipProposer {
 
     private boolean fits(Membership wanted) {
         return Quorums.fit(wanted, node.options())
-                && node.membership().numbered() + wanted.members().size() <= Ballot.MEMBERS_MAX;
+                && numberRefusal(node.membership(), wanted, Integer.MAX_VALUE).isEmpty();
+    }
+
+    /**
+     * Returns why the members that the change adds cannot get numbers, or empty if they can. The last number is kept
+     * for a replica that continues the group alone.
+     */
+    static Optional<String> numberRefusal(Membership current, Membership wanted, int libraryVersion) {
+        int numbered = MembershipChange.numberedAfter(current, wanted);
+        if (numbered == current.numbered()) {
+            return Optional.empty();
+        }
+        if (numbered >= Ballot.MEMBERS_MAX) {
+            return Optional.of("a Multi-Paxos group has at most " + (Ballot.MEMBERS_MAX - 1)
+                    + " members, including removed ones; restore a backup as a new group");
+        }
+        if (numbered > Ballot.EARLY_MEMBERS_MAX && libraryVersion < LATE_MEMBERS_VERSION) {
+            return Optional.of("with version " + libraryVersion + " of the library, a Multi-Paxos group has at most "
+                    + Ballot.EARLY_MEMBERS_MAX + " members, including removed ones; upgrade all members first");
+        }
+        return Optional.empty();
     }
 
     private void propose(Membership step) {

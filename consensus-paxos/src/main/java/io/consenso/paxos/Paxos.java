@@ -9,6 +9,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Multi-Paxos (Lamport: The Part-Time Parliament, 1998; Paxos Made Simple, 2001). Pass {@link #engine()} to the builder
@@ -50,6 +51,11 @@ public final class Paxos {
         public String settings(Membership membership) {
             return name() + ", " + Quorums.of(membership, options).sizes() + ", at most " + options.slotsMax()
                     + " slots ahead" + options.leaseTerms().settings();
+        }
+
+        @Override
+        public Optional<String> refusal(Membership current, Membership requested, int libraryVersion) {
+            return MembershipProposer.numberRefusal(current, requested, libraryVersion);
         }
 
         @Override

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class BallotTest {
     @Test
     void containsRoundMemberAndLife() {
-        long ballot = Ballot.of(1L << 38, Ballot.MEMBERS_MAX, Ballot.INCARNATIONS - 1);
+        long ballot = Ballot.of(1L << 38, Ballot.EARLY_MEMBERS_MAX, Ballot.INCARNATIONS - 1);
         assertThat(Ballot.round(ballot)).isEqualTo(1L << 38);
-        assertThat(Ballot.member(ballot)).isEqualTo(Ballot.MEMBERS_MAX);
+        assertThat(Ballot.member(ballot)).isEqualTo(Ballot.EARLY_MEMBERS_MAX);
         assertThat(Ballot.toString(ballot)).isEqualTo("274877906944.1023");
     }
 
@@ -28,6 +28,24 @@ class BallotTest {
             Ballot.of((1L << 39) - 1, 1, 0)
         };
         assertThat(ascending).isSorted().doesNotHaveDuplicates();
+    }
+
+    /** Each ballot names its owner, so no two members share one. */
+    @Test
+    void lateMembersHaveBallotsOfTheirOwn() {
+        for (int member : new int[] {1, 1023, 1024, 1025, 17_407, 17_408, 500_000, Ballot.MEMBERS_MAX}) {
+            for (long round = 1; round <= 130; round++) {
+                long ballot = Ballot.of(round, member, 5);
+                assertThat(Ballot.member(ballot)).isEqualTo(member);
+                assertThat(Ballot.round(ballot)).isBetween(round, round + 63);
+            }
+        }
+    }
+
+    @Test
+    void theStoredLayoutIsFixed() {
+        assertThat(Ballot.of(2, 1023, 5)).isEqualTo(0x2_ffc005L);
+        assertThat(Ballot.of(2, 1024 + 3 * 16_384 + 7, 5)).isEqualTo(0x3_000007L);
     }
 
     @Test

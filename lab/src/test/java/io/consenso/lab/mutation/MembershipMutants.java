@@ -351,6 +351,20 @@ final class MembershipMutants {
                         "int number = known == null ? members.size() + 1 : known.number();",
                         "MembershipScenarioTest#theNumberOfARemovedMemberIsNotUsedAgain"),
                 mutant(
+                        "late-members-share-ballots",
+                        "Members above 1,023 whose lowest bits are equal use different rounds.",
+                        "paxos/Ballot",
+                        "late / INCARNATIONS - round",
+                        "-round",
+                        "BallotTest#lateMembersHaveBallotsOfTheirOwn"),
+                mutant(
+                        "late-member-with-an-older-build",
+                        "Member 1,024 is added only when all members support it.",
+                        "paxos/MembershipProposer",
+                        "libraryVersion < LATE_MEMBERS_VERSION",
+                        "libraryVersion < 0",
+                        "MemberNumberTest#aGroupWithAnOlderBuildRefusesMemberNumber1024"),
+                mutant(
                         "promises-of-a-removed-storage-kept",
                         "What a removed member has promised does not count for a new storage with its name.",
                         "paxos/PaxosEngine",
@@ -586,6 +600,13 @@ final class MembershipMutants {
                         "members = Optional.of(snapshot.meta().membership());",
                         "",
                         "ReplicaMembershipTest#aNewMemberFetchesASnapshot"),
+                mutant(
+                        "refusal-of-the-engine-ignored",
+                        "A change that the engine refuses is not submitted.",
+                        "runtime/MembershipRequests",
+                        "version.get().library()));",
+                        "version.get().library()).filter(String::isEmpty));",
+                        "EngineRefusalTest#theChangeIsRefusedAtOnceWithTheReasonOfTheEngine"),
                 mutant(
                         "silent-member-added",
                         "A process becomes a member only after it has reported its storage.",
