@@ -75,6 +75,29 @@ public abstract class LeaseContract<M> {
         assertThat(cluster.leaders()).hasSize(1).doesNotContain(leader);
     }
 
+    /**
+     * The followers may elect a leader before the lease ends. The cluster fails at a read of the old leader that misses
+     * one of its commands.
+     */
+    @Test
+    void noOtherLeaderCommitsUntilTheLastMomentOfTheLease() {
+        leader.propose("a");
+        cluster.settle();
+        cluster.isolate(leader);
+        cluster.n(2).input(engine -> engine.disconnected(leader.id()));
+        cluster.n(3).input(engine -> engine.disconnected(leader.id()));
+        assertThat(mayRead()).isTrue();
+
+        for (int i = 0; i < 200 && mayRead(); i++) {
+            assertNobodyElseHasCommitted();
+            cluster.run(timeoutNanos / 100);
+        }
+
+        assertThat(mayRead()).isFalse();
+        cluster.run(2 * timeoutNanos);
+        assertThat(cluster.leaders()).hasSize(1).doesNotContain(leader);
+    }
+
     /** n3 has not heard from the leader for a long time. n2 has answered it, but forgets this in a restart. */
     @Test
     void aRestartedVoterWaitsForTheEndOfTheLease() {
