@@ -13,6 +13,7 @@ import io.consenso.testkit.trial.Campaign;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests Raft with all faults and checks its invariants. */
@@ -31,8 +32,11 @@ final class RaftTrialTest extends TrialContract {
         FaultSchedule schedule = FaultSchedule.parse(
                 "0.216403s crash n3 0.005s; 11.731242s rot-entry n1 0.497788s =745;"
                         + " 16.009008s star n1 1.225671s; 16.253108s rot-entry n1 0.450045s =254; 16.878439s crash n2 3.122561s");
+        // If the members cannot change, disks are replaced with replaceLostStorage.
+        Trial<?> trial = trial().faults(options -> options.withoutKinds(Set.of(FaultKind.LEAVE)));
+
         Campaign.Outcome outcome =
-                new Campaign(trial().schedule(schedule)).seeds(605662321209L, 1).run();
+                new Campaign(trial.schedule(schedule)).seeds(605662321209L, 1).run();
         assertThat(outcome.failures()).isEmpty();
         assertThat(outcome.report().faults()).containsEntry(FaultKind.ROT_ENTRY, 2L);
     }

@@ -15,7 +15,10 @@ import io.consenso.testkit.trial.Campaign;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,10 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class TrialContract {
     private static final int SEEDS = 30;
+
+    /** One run in eight has several groups. From five on, the timers of followers slow down even without a leader. */
+    private static final Integer[] GROUPS = Stream.concat(Collections.nCopies(21, 1).stream(), Stream.of(2, 3, 5))
+            .toArray(Integer[]::new);
 
     /** For subclasses. */
     protected TrialContract() {}
@@ -46,6 +53,7 @@ public abstract class TrialContract {
     public static <M, S extends ReplicatedState> Trial<S> trial(TestedEngine<M> engine, Supplier<S> registers) {
         return Trial.of(engine.factory(), registers)
                 .workload(Workload.registers(6))
+                .groups(GROUPS)
                 .electionTimeout(engine.timeout())
                 .engines(engine::factory)
                 .wrongEngine(engine::withOtherSettings)
@@ -82,6 +90,21 @@ public abstract class TrialContract {
         TrialReport report = trial().schedule(schedule).run(5);
         assertThat(report.faults()).containsKey(FaultKind.LEAVE);
         assertThat(report.effects()).containsKey("changes of the voters");
+    }
+
+    @Test
+    void groupsOnTheSameNodesSurviveTheLossOfTheirDisk() {
+        FaultSchedule schedule = FaultSchedule.parse("8s lost-disk n2 1s");
+
+        TrialReport report = trial().replicas(3)
+                .clients(2)
+                .groups(3)
+                .schedule(schedule)
+                .faultyFor(Duration.ofSeconds(10))
+                .run(2);
+
+        assertThat(report.effects()).containsEntry("further groups", 2 * report.runs());
+        assertThat(report.faults()).containsKey(FaultKind.LOST_DISK);
     }
 
     /** Uses fixed seeds, so that every case occurs. */

@@ -56,10 +56,6 @@ final class DiskFaults {
         return now;
     }
 
-    boolean isDamaged() {
-        return !damaged.isEmpty();
-    }
-
     Set<PeerId> mayHaveHalted() {
         return Collections.unmodifiableSet(mayHaveHalted);
     }
@@ -140,6 +136,9 @@ final class DiskFaults {
         }
         damaged.add(node);
         damagedEver.add(node.peer());
+        if (!isBeyondAtlas) {
+            target.diskDamaged(node.peer());
+        }
         mayHaveHalted.add(node.peer());
         return () -> {
             if (isBeyondAtlas) {
@@ -151,7 +150,7 @@ final class DiskFaults {
     }
 
     private boolean hasJoined(SimulatedNode node) {
-        return node.disk().safeLastIndex() > 0 || damagedEver.contains(node.peer());
+        return target.hasJoined(node.peer()) || damagedEver.contains(node.peer());
     }
 
     /** A node that starts late can still join after a disk is wiped, because the empty replica answers it. */
@@ -160,17 +159,8 @@ final class DiskFaults {
     }
 
     private boolean isAllowed(SimulatedNode node) {
-        return isBeyondAtlas ? !damaged.contains(node) : isSurvivable(node) && target.mayLoseDisk(node.peer());
-    }
-
-    /** Returns whether the group survives damage to this disk: one at a time, and a minority in total. */
-    private boolean isSurvivable(SimulatedNode node) {
-        boolean isNew = !damagedEver.contains(node.peer());
-        return damaged.isEmpty() && !failing.contains(node) && (!isNew || damagedEver.size() < minority());
-    }
-
-    private int minority() {
-        return (target.nodes().size() - 1) / 2;
+        return !damaged.contains(node)
+                && (isBeyondAtlas || (!failing.contains(node) && target.mayLoseDisk(node.peer())));
     }
 
     private boolean lose(SimulatedNode node) {
@@ -195,7 +185,9 @@ final class DiskFaults {
 
     /** Returns false if the node has no log on the simulated disk yet, or keeps its log elsewhere. */
     private boolean mayLose(SimulatedNode node) {
-        return node.isUp() && node.disk().lastIndex() > 0 && lost.size() < minority();
+        return node.isUp()
+                && node.disk().lastIndex() > 0
+                && (!isBeyondAtlas || lost.size() < (target.nodes().size() - 1) / 2);
     }
 
     /** Ends the fault without a repair. A lost disk is replaced by an empty one without telling the replica. */
@@ -235,7 +227,7 @@ final class DiskFaults {
             if (target.hasRecovered(node.peer())) {
                 damaged.remove(node);
                 lost.remove(node);
-            } else if (target.isHalted(node.peer())) {
+            } else if (target.hasReplacementFailed(node.peer())) {
                 replace(node);
             } else {
                 watch(node);

@@ -28,7 +28,6 @@ final class FaultDraw {
     private final List<Fault> drawn = new ArrayList<>();
     // Those that count for a limit and are not over yet.
     private final List<Fault> broken = new ArrayList<>();
-    private int damages;
 
     // What distinguishes this schedule from others.
     private final Map<FaultKind, Integer> weights;
@@ -61,6 +60,9 @@ final class FaultDraw {
                     add(fault);
                     if (fault.kind() == FaultKind.LATE_START && weights.containsKey(FaultKind.WIPED_DISK)) {
                         replaceTheFounders(at);
+                    }
+                    if (fault.kind() == FaultKind.LEAVE && nodes > 1 && random.nextInt(6) == 0) {
+                        moveTheGroup(fault);
                     }
                 }
             }
@@ -170,6 +172,27 @@ final class FaultDraw {
         add(new Fault(start.minus(before.dividedBy(2)), FaultKind.WIPED_DISK, List.of(wiped), after, 0));
     }
 
+    /**
+     * Lets further nodes leave with this one. When they return, some or all of the others often leave. So one request
+     * changes several voters, or replaces all of them.
+     */
+    private void moveTheGroup(Fault leave) {
+        List<Integer> order = shuffled();
+        if (order.remove(leave.nodes().get(0))) {
+            int along = random.nextInt(order.size());
+            order.subList(0, along)
+                    .forEach(node -> add(new Fault(leave.at(), FaultKind.LEAVE, List.of(node), leave.lasting(), 0)));
+            long at = leave.end().toNanos() + PRECISION_NANOS;
+            if (at < lengthNanos && random.nextInt(4) > 0) {
+                Duration lasting = fault(FaultKind.LEAVE, at).lasting();
+                int from = random.nextInt(4) > 0 ? along : random.nextInt(along, order.size());
+                order.subList(from, order.size())
+                        .forEach(node ->
+                                add(new Fault(Duration.ofNanos(at), FaultKind.LEAVE, List.of(node), lasting, 0)));
+            }
+        }
+    }
+
     private static long rounded(long nanos) {
         return Math.max(PRECISION_NANOS, nanos / PRECISION_NANOS * PRECISION_NANOS);
     }
@@ -238,19 +261,14 @@ final class FaultDraw {
         if (fault.kind().limit() != Limit.NONE) {
             broken.add(fault);
         }
-        if (fault.kind().isDamage()) {
-            damages++;
-        }
     }
 
     private boolean fits(Limit limit, List<Integer> named) {
         return switch (limit) {
             case NONE -> true;
             case CUT -> count(Limit.CUT) < options.cutsMax();
-            case DOWN -> mayGoDown(named);
-            // All other disks must be intact until such a fault is over, so they do not overlap and are rare.
-            case DAMAGE -> mayGoDown(named) && damages < nodes;
-            case WIPE -> !isDown(named) && damages < nodes;
+            case DOWN, DAMAGE -> mayGoDown(named);
+            case WIPE -> !isDown(named);
         };
     }
 

@@ -97,7 +97,7 @@ public enum FaultKind {
     /** At most this many frames are in transit in each direction. More frames are dropped. */
     OVERFLOW(Part.NETWORK, Where.LINKS, Limit.NONE, 1, 1, 50, "%l hold no more than %p frames for %d"),
     /** All frames with this first byte are lost, which is one type of message. */
-    FRAME_DROP(Part.NETWORK, Where.LINKS, Limit.NONE, 2, 1, 8, "%l lose every frame of kind %p for %d"),
+    FRAME_DROP(Part.NETWORK, Where.LINKS, Limit.NONE, 2, 1, 15, "%l lose every frame of kind %p for %d"),
 
     /** The clocks of one node are fast or slow by this many millionths. */
     DRIFT(Part.CLOCK, Where.NODE, Limit.NONE, 2, -50_000, 50_000, "the clocks of %n are fast by %p millionths for %d"),

@@ -3,6 +3,7 @@
 package io.consenso.testkit.faults;
 
 import io.consenso.PeerId;
+import io.consenso.testkit.faults.ReplicaGroups.Procedures;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
@@ -81,7 +82,16 @@ public record FaultSchedule(List<Fault> faults) {
 
     /** Starts to apply the schedule to a group. Throws {@link IllegalArgumentException} for unknown nodes. */
     public Faults applyTo(SimulatedCluster<?> cluster) {
-        return new Faults(new FaultTarget.OfCluster(cluster, changesMembers()), this, false);
+        return new Faults(target(cluster), this, false);
+    }
+
+    /**
+     * As {@link #applyTo(SimulatedCluster)}, but for one or more groups on the same nodes, whose members may change. Some
+     * nodes that leave stay as learners, and some disks are replaced with {@code replaceStorage}. Faults of the leader, of
+     * members and of setups refer to the first group.
+     */
+    public Faults applyToAll(List<? extends SimulatedCluster<?>> groups) {
+        return new Faults(new ReplicaGroups(groups, Procedures.ALL), this, false);
     }
 
     /**
@@ -90,7 +100,7 @@ public record FaultSchedule(List<Fault> faults) {
      * telling the replica. Afterwards the group need not make progress, but it must never return a wrong answer.
      */
     public Faults applyBeyondAtlas(SimulatedCluster<?> cluster) {
-        return new Faults(new FaultTarget.OfCluster(cluster, changesMembers()), this, true);
+        return new Faults(target(cluster), this, true);
     }
 
     /**
@@ -103,8 +113,10 @@ public record FaultSchedule(List<Fault> faults) {
         return new Faults(new FaultTarget.OfNodes(simulation, nodes, leader), this, false);
     }
 
-    private boolean changesMembers() {
-        return faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LEAVE);
+    private FaultTarget target(SimulatedCluster<?> cluster) {
+        boolean changesMembers = faults.stream().anyMatch(fault -> fault.kind() == FaultKind.LEAVE)
+                || !cluster.peersWithData().equals(cluster.peers());
+        return new ReplicaGroups(List.of(cluster), changesMembers ? Procedures.REMOVAL : Procedures.FIXED_MEMBERS);
     }
 
     /** Returns a line for each fault. */

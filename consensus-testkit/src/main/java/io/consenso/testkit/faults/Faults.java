@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * the earlier one again. A node that a fault has stopped is restarted by the end of the same fault.
  *
  * <p>A fault that finds nothing to break, such as a power failure of a node that is down, is skipped. So is damage to
- * disks that a group need not survive: at most one disk is damaged at a time, until its replacement has all data again,
- * and at most a minority of the disks in a run. A damaged disk is replaced only while all other replicas have all data,
- * as {@code replaceLostStorage} requires. The node is down until then. If the schedule contains {@link
- * FaultKind#LEAVE}, a node with a damaged disk is removed from the group instead, and joins it with an empty disk.
+ * disks that a group need not survive. If the schedule contains {@link FaultKind#LEAVE}, or the group has a witness, a node
+ * with a damaged disk is removed from the group and joins it with an empty disk. Then the damaged disks are a minority of
+ * all voters that decide or were requested. Otherwise one disk is damaged at a time, and it is replaced only while all other
+ * replicas have all data, as {@code replaceLostStorage} requires. The node is down until then.
  */
 public final class Faults {
     private final FaultTarget target;
@@ -144,9 +144,7 @@ public final class Faults {
         List<SimulatedNode> nodes = resolve(fault);
         return switch (fault.kind().part()) {
             case NETWORK -> network.begin(fault, nodes);
-            case PROCESS ->
-                // The others might not be a majority without the damaged disk, and then no member could return.
-                fault.kind() == FaultKind.LEAVE && disks.isDamaged() ? null : processes.begin(fault, nodes);
+            case PROCESS -> processes.begin(fault, nodes);
             case CLOCK -> clocks.begin(fault, nodes);
             case DISK -> disks.begin(fault, nodes);
         };

@@ -8,19 +8,25 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes members of a group and adds them again, like an operator: it asks the current leader, and repeats the request
- * until the change is in force. From the first request on, it also corrects every other change: a request whose outcome
- * is unknown can take effect much later.
+ * Removes members of a group, adds them again and replaces their disks, like an operator: it asks the current leader, and
+ * repeats the request until the change is in force. One request can change any number of voters. It also corrects every
+ * other change: a request whose outcome is unknown can take effect much later.
+ *
+ * <p>It never requests voters that could not decide without the damaged disks.
  */
 @Internal
 public final class MembershipOperator {
@@ -30,43 +36,95 @@ public final class MembershipOperator {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(45);
 
     private final SimulatedCluster<?> cluster;
+    private final PossibleVoters possible;
     private final Set<PeerId> removed = new TreeSet<>();
+
+    /** The nodes in {@code removed} that stay members without a vote. */
+    private final Set<PeerId> demoted = new TreeSet<>();
+
+    private final Map<PeerId, Disk> repairs = new TreeMap<>();
     private final Map<String, Long> effects = new TreeMap<>();
     private Optional<Request> request = Optional.empty();
+
     /** Requests without an answer, including those to earlier leaders. */
     private int openRequests;
 
     private long changeIndex;
     private long changeSeenAt;
-    private boolean isStarted;
+    private boolean isWatching;
 
-    private Set<PeerId> lastVoters;
-    /** The index of the newest membership that had other voters than the one before. */
-    private long votersChangedAt;
-    /** The newest membership on which a request with an unknown outcome is based, or -1. */
-    private long unclearSince = -1;
+    /** The steps from the damage of a disk until its node is a voter again. */
+    private enum Disk {
+        /** It has lost data, or will be replaced. */
+        DAMAGED,
+        /** Its node must leave the group before it gets a new one. */
+        DISCARDED,
+        /** It is new. The group may still know the lost one. */
+        NEW
+    }
 
-    private record Request(PeerId leader, Set<PeerId> voters, CompletableFuture<Membership> future) {}
+    private record Request(PeerId leader, Set<PeerId> voters, boolean replacesStorage, CompletableFuture<?> future) {}
 
     /** Creates an operator of a group in which all nodes are voters. */
     public MembershipOperator(SimulatedCluster<?> cluster) {
         this.cluster = cluster;
-        lastVoters = new TreeSet<>(cluster.peers());
+        possible = new PossibleVoters(new TreeSet<>(cluster.peers()));
     }
 
-    /** Begins to remove a member. Returns false if too many are removed already. */
+    /** Begins to remove a member. Returns false if the other voters cannot be a group. */
     public boolean remove(PeerId peer) {
-        if (!removed.contains(peer) && removed.size() >= (cluster.peers().size() - 1) / 2) {
+        Set<PeerId> rest = new TreeSet<>(cluster.peers());
+        rest.removeAll(removed);
+        rest.remove(peer);
+        if (!isGroup(rest)) {
             return false;
         }
         removed.add(peer);
-        start();
+        watch();
         return true;
+    }
+
+    /** As {@link #remove}, but the member stays as a learner, unless it is a witness. */
+    public boolean demote(PeerId peer) {
+        boolean isPossible = remove(peer);
+        if (isPossible && !cluster.isWitness(peer)) {
+            demoted.add(peer);
+        }
+        return isPossible;
     }
 
     /** Begins to add a removed member again, as soon as it runs. Cancels its removal if that is still in progress. */
     public void add(PeerId peer) {
-        removed.remove(peer);
+        demoted.remove(peer);
+        if (removed.remove(peer)) {
+            watch();
+        }
+    }
+
+    /** Returns whether the group survives the loss of this disk, whichever of the earlier requests takes effect. */
+    public boolean mayLoseDisk(PeerId peer) {
+        return possible.allMatch(voters -> survives(voters, voter -> voter.equals(peer) || repairs.containsKey(voter)));
+    }
+
+    /** Records that the disk of this node is damaged. */
+    public void diskDamaged(PeerId peer) {
+        repairs.put(peer, Disk.DAMAGED);
+        watch();
+    }
+
+    /** Begins to remove a node with a damaged disk from the group. */
+    public void discardDisk(PeerId peer) {
+        repairs.put(peer, Disk.DISCARDED);
+    }
+
+    /** Begins to make a node with a new disk a voter. Calls {@code replaceStorage} if the group knows the lost one. */
+    public void diskReplaced(PeerId peer) {
+        repairs.put(peer, Disk.NEW);
+    }
+
+    /** Returns whether this node has not been a voter with a new disk since its disk was damaged. */
+    public boolean isInRepair(PeerId peer) {
+        return repairs.containsKey(peer);
     }
 
     /** Returns whether the group has committed the removal of this node. */
@@ -79,9 +137,9 @@ public final class MembershipOperator {
         return committed().filter(members -> members.isVoter(peer)).isPresent();
     }
 
-    /** Returns whether all nodes are voters and no change is in progress. */
+    /** Returns whether all nodes are voters with an intact disk, and no change is in progress. */
     public boolean areAllMembers() {
-        return removed.isEmpty() && isDone();
+        return removed.isEmpty() && repairs.isEmpty() && isDone();
     }
 
     /**
@@ -89,7 +147,7 @@ public final class MembershipOperator {
      * the voters have changed in another way.
      */
     public boolean isClear() {
-        return openRequests == 0 && unclearSince < votersChangedAt;
+        return openRequests == 0 && possible.isSettled();
     }
 
     /** Returns how often requests were made and how they ended. */
@@ -99,12 +157,44 @@ public final class MembershipOperator {
 
     /** Returns whether the group has the members that it should have. */
     public boolean isDone() {
-        Set<PeerId> wanted = new TreeSet<>(cluster.peers());
-        wanted.removeAll(removed);
         return !isWaiting()
                 && committed()
-                        .filter(members -> members.voters().equals(wanted))
+                        .filter(members -> members.voters().equals(wanted()))
+                        .filter(members -> members.learners().equals(learners(members)))
+                        .filter(members -> members.voters().stream().noneMatch(peer -> hasLostStorage(members, peer)))
                         .isPresent();
+    }
+
+    private Set<PeerId> wanted() {
+        Set<PeerId> wanted = new TreeSet<>(cluster.peers());
+        wanted.removeIf(peer -> removed.contains(peer) || repairs.get(peer) == Disk.DISCARDED);
+        return wanted;
+    }
+
+    private Set<PeerId> learners(Membership current) {
+        Set<PeerId> learners = new TreeSet<>(demoted);
+        learners.removeIf(peer -> !current.contains(peer) || repairs.containsKey(peer));
+        return learners;
+    }
+
+    /** Returns whether these members contain a storage of the node that it has no more. */
+    private boolean hasLostStorage(Membership members, PeerId peer) {
+        return repairs.get(peer) == Disk.NEW
+                && members.contains(peer)
+                && members.member(peer).storageId() != cluster.node(peer).disk().storageId();
+    }
+
+    /** At most half of the voters can be witnesses. */
+    private boolean isGroup(Set<PeerId> voters) {
+        return !voters.isEmpty()
+                && 2 * voters.stream().filter(cluster::isWitness).count() <= voters.size();
+    }
+
+    /** Returns whether a majority of the voters is intact, and every majority has an intact replica with data. */
+    private boolean survives(Set<PeerId> voters, Predicate<PeerId> isLost) {
+        int majority = voters.size() / 2 + 1;
+        return voters.stream().filter(isLost.negate()).count() >= majority
+                && voters.stream().filter(isLost.or(cluster::isWitness)).count() < majority;
     }
 
     /** Returns the current members if no change is in progress and a leader knows them. */
@@ -129,53 +219,117 @@ public final class MembershipOperator {
         return request.filter(last -> !last.future.isDone()).isPresent();
     }
 
-    private void start() {
-        if (!isStarted) {
-            isStarted = true;
+    private void watch() {
+        if (!isWatching) {
+            isWatching = true;
             cluster.simulation().after(INTERVAL, this::next);
         }
     }
 
     private void next() {
+        isWatching = false;
         committed().ifPresent(this::observe);
-        if (!isDone()) {
+        boolean isDone = isDone();
+        if (!isDone) {
             cluster.leader().ifPresent(this::change);
         }
-        cluster.simulation().after(INTERVAL, this::next);
+        if (!isDone || !isClear() || !repairs.isEmpty()) {
+            watch();
+        }
     }
 
     private void observe(Membership members) {
-        if (!members.voters().equals(lastVoters)) {
-            lastVoters = members.voters();
-            votersChangedAt = members.index();
+        if (possible.settle(members)) {
             count("changes of the voters");
         }
+        members.voters().stream()
+                .filter(peer -> !hasLostStorage(members, peer))
+                .forEach(peer -> repairs.remove(peer, Disk.NEW));
     }
 
     private void change(PeerId leader) {
         Membership current = cluster.status(leader).membership();
-        Set<PeerId> voters = isStuck(current) ? current.voters() : possibleVoters(current);
-        boolean isRequested = isWaiting()
-                && request.filter(last -> last.leader.equals(leader) && last.voters.equals(voters))
-                        .isPresent();
-        boolean isInForce = current.change().isEmpty() && current.voters().equals(voters);
-        // The last voter can leave only when another node runs.
-        if (!isRequested && !isInForce && !voters.stream().allMatch(cluster::isWitness)) {
-            cluster.simulation().note("the operator requests the voters " + voters + " on " + leader);
-            CompletableFuture<Membership> future =
-                    cluster.changeMembership(leader, members -> withVoters(members, voters));
-            request = Optional.of(new Request(leader, voters, future));
-            openRequests++;
-            var unused = future.whenComplete((members, failure) -> {
-                ended(current.index(), failure);
-                if (failure instanceof ConsensusException.ChangeRefused refused
-                        && String.valueOf(refused.getMessage()).contains("newer build")) {
-                    Set<PeerId> tooOld = new TreeSet<>(voters);
-                    tooOld.removeAll(current.voters());
-                    cluster.simulation().after(Duration.ZERO, () -> tooOld.forEach(this::upgrade));
-                }
-            });
+        Optional<Request> open = request.filter(last -> !last.future.isDone() && last.leader.equals(leader));
+        boolean isStuck = isStuck(current);
+        if (!isStuck && open.filter(Request::replacesStorage).isPresent()) {
+            return;
         }
+        Set<PeerId> voters = isStuck ? current.voters() : possibleVoters(current);
+        if (!isGroup(voters) || open.filter(last -> last.voters.equals(voters)).isPresent()) {
+            return;
+        }
+        Membership next = withMembers(current, voters);
+        if (current.change().isPresent()
+                || !current.voters().equals(voters)
+                || !current.learners().equals(next.learners())) {
+            request(leader, current, next);
+        } else {
+            voters.stream()
+                    .filter(peer -> hasLostStorage(current, peer) && isRunning(peer))
+                    .findFirst()
+                    .ifPresent(peer -> replaceStorage(leader, current, peer));
+        }
+    }
+
+    private void request(PeerId leader, Membership current, Membership next) {
+        cluster.simulation().note("the operator requests the voters " + next.voters() + where(leader));
+        Set<PeerId> added = new TreeSet<>(next.voters());
+        added.removeAll(current.voters());
+        PossibleVoters.Requested requested = possible.add(next.voters(), current.index());
+        CompletableFuture<Membership> future = cluster.changeMembership(leader, members -> next);
+        var unused = follow(new Request(leader, next.voters(), false, future)).whenComplete((members, failure) -> {
+            if (failure == null) {
+                countChange(current, next, added.size());
+            } else if (hasNoEffect(failure)) {
+                possible.remove(requested);
+            }
+            if (failure instanceof ConsensusException.ChangeRefused
+                    && String.valueOf(failure.getMessage()).contains("only supports")) {
+                cluster.simulation().after(Duration.ZERO, () -> added.forEach(this::upgrade));
+            }
+        });
+    }
+
+    private void replaceStorage(PeerId leader, Membership current, PeerId peer) {
+        cluster.simulation().note("the operator replaces the storage of " + peer + where(leader));
+        PossibleVoters.Requested removal = possible.add(current.without(peer).voters(), current.index());
+        PossibleVoters.Requested addition = possible.add(current.voters(), Long.MAX_VALUE);
+        CompletableFuture<Membership> future = cluster.call(
+                leader,
+                replica -> replica.status().membership().index() == current.index()
+                        ? replica.replaceStorage(peer)
+                        : CompletableFuture.failedFuture(
+                                new ConsensusException.ChangeRefused("the members have changed")));
+        var unused = follow(new Request(leader, current.voters(), true, future)).whenComplete((members, failure) -> {
+            if (failure == null) {
+                count("replaced storages");
+            }
+            if (failure == null || hasNoEffect(failure)) {
+                possible.remove(removal);
+                possible.remove(addition);
+            }
+        });
+    }
+
+    private String where(PeerId leader) {
+        return " on " + leader + " in the group " + cluster.name();
+    }
+
+    /** Returns the future of the request. */
+    private CompletableFuture<?> follow(Request made) {
+        request = Optional.of(made);
+        openRequests++;
+        var unused = made.future.whenComplete((members, failure) -> {
+            openRequests--;
+            String outcome = failure == null ? "completed" : failure.getClass().getSimpleName();
+            cluster.simulation().note("the request of the operator ends: " + outcome);
+            count("membership request: " + outcome);
+        });
+        return made.future;
+    }
+
+    private static boolean hasNoEffect(@Nullable Throwable failure) {
+        return failure instanceof ConsensusException.ChangeRefused || failure instanceof ConsensusException.NotLeader;
     }
 
     /** Restarts a node. It then has the newest build, unless a fault selects another one. */
@@ -188,15 +342,15 @@ public final class MembershipOperator {
         }
     }
 
-    private void ended(long basedOn, @Nullable Throwable failure) {
-        openRequests--;
-        String outcome = failure == null ? "completed" : failure.getClass().getSimpleName();
-        cluster.simulation().note("the request of the operator ends: " + outcome);
-        count("membership request: " + outcome);
-        boolean hasNoEffect =
-                failure instanceof ConsensusException.ChangeRefused || failure instanceof ConsensusException.NotLeader;
-        if (failure != null && !hasNoEffect) {
-            unclearSince = Math.max(unclearSince, basedOn);
+    private void countChange(Membership before, Membership after, int added) {
+        int kept = after.voters().size() - added;
+        if (kept == 0) {
+            count("all voters replaced");
+        } else if (added + before.voters().size() - kept > 1) {
+            count("several voters changed at once");
+        }
+        if (!after.learners().isEmpty()) {
+            count("changes with a learner");
         }
     }
 
@@ -214,10 +368,14 @@ public final class MembershipOperator {
                 && now - changeSeenAt > CHANGE_TIMEOUT.toNanos();
     }
 
-    /** Returns the voters, without the removed nodes, and all other nodes that run. */
+    /** Returns the wanted nodes that are voters or run; without the damaged ones if they would be too many. */
     private Set<PeerId> possibleVoters(Membership current) {
-        Set<PeerId> voters = new TreeSet<>(cluster.peers());
-        voters.removeIf(peer -> removed.contains(peer) || !(current.isVoter(peer) || isRunning(peer)));
+        Set<PeerId> voters = wanted();
+        voters.removeIf(peer -> !current.isVoter(peer) && (!isRunning(peer) || hasLostStorage(current, peer)));
+        Predicate<PeerId> isLost = peer -> repairs.get(peer) == Disk.DAMAGED || hasLostStorage(current, peer);
+        if (!survives(voters, isLost)) {
+            voters.removeIf(isLost);
+        }
         return voters;
     }
 
@@ -225,15 +383,21 @@ public final class MembershipOperator {
         return cluster.replica(peer).isPresent() && !cluster.isHalted(peer);
     }
 
-    private Membership withVoters(Membership current, Set<PeerId> voters) {
-        Membership next = current;
-        for (PeerId peer : voters) {
-            if (!current.isVoter(peer)) {
+    private Membership withMembers(Membership current, Set<PeerId> voters) {
+        // No step may make the witnesses a majority.
+        List<PeerId> peers = new ArrayList<>(cluster.peers());
+        peers.sort(Comparator.comparing(peer -> voters.contains(peer) == cluster.isWitness(peer)));
+        Set<PeerId> learners = learners(current);
+        Membership next = current.withoutChange();
+        for (PeerId peer : peers) {
+            if (voters.contains(peer) && !current.isVoter(peer)) {
                 next = cluster.isWitness(peer) ? next.withWitness(peer, "") : next.withVoter(peer, "");
             }
         }
-        for (PeerId peer : current.members().keySet()) {
-            next = voters.contains(peer) ? next : next.without(peer);
+        for (PeerId peer : peers) {
+            if (!voters.contains(peer)) {
+                next = learners.contains(peer) ? next.withLearner(peer, "") : next.without(peer);
+            }
         }
         return next;
     }

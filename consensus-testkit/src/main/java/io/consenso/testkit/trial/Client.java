@@ -68,8 +68,12 @@ final class Client {
         this.sent = sent;
         this.remote = remote;
         pattern = load.pattern(number);
-        random = simulation.random("client/" + number);
+        random = simulation.random("client/" + name());
         contact = cluster.peersWithData().get(number % cluster.peersWithData().size());
+    }
+
+    private String name() {
+        return cluster.name().equals(Group.NAME) ? String.valueOf(number) : number + " of " + cluster.name();
     }
 
     void start() {
@@ -172,8 +176,8 @@ final class Client {
                 RemoteClient.ID,
                 invocation,
                 request.isQuery()
-                        ? process.query(request.payload())
-                        : process.propose(Tagged.command(invocation.operation(), request.payload())));
+                        ? process.query(cluster.name(), request.payload())
+                        : process.propose(cluster.name(), Tagged.command(invocation.operation(), request.payload())));
     }
 
     private Workload.Request next() {
@@ -224,7 +228,7 @@ final class Client {
                 ? history.query(number, request.key(), request.payload())
                 : history.command(number, request.key(), request.payload());
         long traced = simulation.trace().isRecording()
-                ? simulation.trace().invoked("client " + number, peer, text(operation))
+                ? simulation.trace().invoked("client " + name(), peer, text(operation))
                 : 0;
         return new Invocation(operation, traced, request);
     }

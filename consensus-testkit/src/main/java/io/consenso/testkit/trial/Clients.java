@@ -29,7 +29,8 @@ final class Clients {
             Workload workload,
             Environment environment,
             Load load,
-            Application application) {
+            Application application,
+            Optional<RemoteClient> process) {
         this.cluster = cluster;
         this.history = history;
         this.load = load;
@@ -40,12 +41,8 @@ final class Clients {
             }
             deadlines.sent(peer, operation, answer);
         };
-        boolean hasRemote = !environment.hasLongReplies()
-                && cluster.simulation().random("remote").nextBoolean();
         for (int number = 0; number < environment.clients(); number++) {
-            Optional<RemoteClient> remote = hasRemote && number == 1
-                    ? Optional.of(new RemoteClient(cluster.simulation(), environment.options()))
-                    : Optional.empty();
+            Optional<RemoteClient> remote = number == 1 ? process : Optional.empty();
             clients.add(new Client(cluster, history, workload, number, environment, load, remote, sent));
         }
         reader = new Client(cluster, history, workload, clients.size(), environment, load, Optional.empty(), sent);

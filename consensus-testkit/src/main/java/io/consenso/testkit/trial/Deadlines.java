@@ -4,6 +4,7 @@ package io.consenso.testkit.trial;
 
 import io.consenso.PeerId;
 import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,12 +42,12 @@ final class Deadlines {
 
     Optional<String> overdue() {
         long now = cluster.simulation().now();
-        for (PeerId peer : cluster.peers()) {
-            if (cluster.node(peer).isPaused() || isBlocked.test(peer)) {
-                hinderedAt.put(peer, now);
+        open.removeIf(request -> request.answer().isDone());
+        for (SimulatedNode node : cluster.simulation().nodes()) {
+            if (node.isPaused() || isBlocked.test(node.peer())) {
+                hinderedAt.put(node.peer(), now);
             }
         }
-        open.removeIf(request -> request.answer().isDone());
         for (Request request : open) {
             long due = Math.max(request.sentAt(), hinderedAt.getOrDefault(request.peer(), 0L)) + allowedNanos;
             if (now > due + GRACE.toNanos()) {

@@ -173,6 +173,31 @@ record Environment(
                 slow);
     }
 
+    /** Returns a copy in which timers slow down as soon as two groups of a node are awake. */
+    Environment withSlowClocks() {
+        ReplicaOptions slow = options.toBuilder().groupsAtFullSpeed(1).build();
+        return new Environment(replicas, links, disk, slow, clients, thinking, limits, state);
+    }
+
+    /** Returns the conditions of a further group on the same nodes. It has few requests, and may sleep between them. */
+    Environment ofFurtherGroup(RandomGenerator random) {
+        Duration sleepAfter = Duration.ofMillis(random.nextInt(3) == 0 ? 15_000 : 50 + random.nextInt(1_500));
+        return new Environment(
+                replicas,
+                links,
+                disk,
+                options.toBuilder().sleepAfter(sleepAfter).build(),
+                2,
+                Duration.ofMillis(1_000L << random.nextInt(3)),
+                limits,
+                new StateSize(state.bytes(), state.writing(), state.restoring(), 0));
+    }
+
+    /** Returns how many times slower the timers of the engines can be with this number of groups on a node. */
+    int slowdown(int groups) {
+        return Math.max(1, 2 * Integer.highestOneBit((groups - 1) / options.groupsAtFullSpeed()));
+    }
+
     /** Returns the limits of a replica with another configuration. */
     EngineLimits limits(long variant) {
         return variant == 0

@@ -17,15 +17,11 @@ import io.consenso.testkit.engine.EngineObserver;
 import io.consenso.testkit.engine.ObservedEngines;
 import io.consenso.testkit.engine.Observers;
 import io.consenso.testkit.engine.UnsyncedBytes;
-import io.consenso.testkit.faults.Fault;
-import io.consenso.testkit.faults.FaultKind;
-import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.simulation.MemberSetup;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
-import io.consenso.testkit.simulation.Work;
 import io.consenso.testkit.trace.TracedEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of a run and the observers of their engines, state machines and listeners. */
 final class Group<S extends ReplicatedState> {
-    /** The default name of a group. */
+    /** The name of the first group. */
     static final String NAME = "default";
 
     private static final Duration OPERATOR_INTERVAL = Duration.ofMillis(100);
@@ -58,34 +54,33 @@ final class Group<S extends ReplicatedState> {
     private final AgreementCheck agreement;
     private final VersionCheck versions;
     private final Costs costs;
+    private final EngineObserver<?> observer;
     private final SimulatedCluster<ReplicatedState> cluster;
 
     /** The machines of the replicas that are running. */
     private final Map<PeerId, CheckedMachine<S>> machines = new HashMap<>();
 
-    private boolean formsWithoutLate;
     private @Nullable Faults faults;
 
-    Group(
-            Trial<S> trial,
-            Simulation simulation,
-            Environment environment,
-            Load load,
-            Application application,
-            Costs costs,
-            Consumer<AssertionError> finding) {
+    /** Creates a group with this engine and these state machines. */
+    interface NewCluster {
+        SimulatedCluster<ReplicatedState> of(EngineFactory<?> engine, Function<PeerId, ReplicatedState> machines);
+    }
+
+    Group(Trial<S> trial, Nodes nodes, Environment environment, Load load, Costs costs, NewCluster newCluster) {
         this.costs = costs;
         this.trial = trial;
-        this.simulation = simulation;
         this.environment = environment;
-        this.application = application;
-        this.finding = finding;
+        simulation = nodes.simulation();
+        application = nodes.application();
+        finding = nodes.verdict()::found;
         agreement = new AgreementCheck(finding);
         versions = new VersionCheck(finding);
-        cluster = SimulatedCluster.ofEach(
-                        simulation, trial.engine(environment.limits()), environment.replicas(), this::newMachine)
+        cluster = newCluster
+                .of(trial.engine(environment.limits()), this::newMachine)
                 .options(peer -> load.bounded(
-                        environment.options(setup(peer)).toBuilder()
+                        nodes.library()
+                                .of(peer, environment.options(setup(peer)).toBuilder())
                                 .version(version(peer))
                                 .build(),
                         peer.equals(cluster().peers().get(0))))
@@ -95,37 +90,20 @@ final class Group<S extends ReplicatedState> {
                                 : EnumSet.of(MemberSetup.Kind.AGREED))
                 .listener(Listener::new)
                 .listener(application::listener)
-                .host((node, host) -> application.host(host))
-                .listener(simulation.trace()::listener);
-        EngineObserver<?> observer = observer();
-        cluster.engine(peer -> observed(trial.engine(environment.limits(setup(peer))), peer, observer))
-                .onDiskReplaced(observer::diskLost);
+                .host((node, host) -> application.host(host));
+        observer = observer();
+        cluster.engine(peer -> observed(trial.engine(environment.limits(setup(peer))), peer));
         trial.equip(cluster);
-        simulation.network().options(environment.links());
-        for (SimulatedNode node : cluster.nodes()) {
-            node.disk().options(environment.disk());
-            node.workTakes(Work.WRITE_SNAPSHOT, environment.state().writing());
-            node.workTakes(Work.RESTORE, environment.state().restoring());
-        }
     }
 
-    /** Starts the replicas. If some start late, the others form the group without them in half of the runs. */
-    void start(FaultSchedule schedule) {
-        List<PeerId> late = schedule.faults().stream()
-                .filter(fault -> fault.kind() == FaultKind.LATE_START)
-                .flatMap(fault -> fault.nodes().stream())
-                .filter(number -> number != Fault.LEADER)
-                .map(number -> cluster.peers().get(number - 1))
-                .distinct()
-                .toList();
-        formsWithoutLate = !late.isEmpty()
-                && 2 * late.size() < cluster.peers().size()
-                && simulation.random("formation").nextBoolean();
-        if (formsWithoutLate) {
-            cluster.formWithout(late.toArray(PeerId[]::new));
-        }
-        faults = schedule.applyTo(cluster);
-        cluster.start();
+    /** Sets the faults that affect the nodes, before they start. */
+    void suffers(Faults injected) {
+        faults = injected;
+    }
+
+    /** Call this before the disk of a node is replaced by an empty one. */
+    void diskLost(PeerId peer) {
+        observer.diskLost(peer);
     }
 
     SimulatedCluster<ReplicatedState> cluster() {
@@ -138,11 +116,6 @@ final class Group<S extends ReplicatedState> {
 
     AgreementCheck agreement() {
         return agreement;
-    }
-
-    /** Returns whether the group is formed without the replicas that start late. */
-    boolean formsWithoutLate() {
-        return formsWithoutLate;
     }
 
     CheckedMachine<S> machine(PeerId peer) {
@@ -161,7 +134,7 @@ final class Group<S extends ReplicatedState> {
 
     private <M> EngineObserver<M> observer() {
         Function<PeerId, Log> durable =
-                DurableLogs.ofRuntime(peer -> cluster.node(peer).disk().durable(NAME));
+                DurableLogs.ofRuntime(peer -> cluster.node(peer).disk().durable(cluster.name()));
         List<EngineObserver<M>> observers = new ArrayList<>();
         observers.add(new EngineInvariants<M>(durable).quorum(trial.quorum()));
         if (trial.isActive()) {
@@ -174,7 +147,7 @@ final class Group<S extends ReplicatedState> {
     }
 
     /** Wraps the engine of a new process. The observer receives its events until this process ends. */
-    private <M> EngineFactory<M> observed(EngineFactory<M> engine, PeerId peer, EngineObserver<?> observer) {
+    private <M> EngineFactory<M> observed(EngineFactory<M> engine, PeerId peer) {
         EngineFactory<M> traced = TracedEngine.of(engine, simulation.trace());
         if (trial.replacesStorage()) {
             // It is unknown what another storage loses in a power failure.
@@ -220,10 +193,12 @@ final class Group<S extends ReplicatedState> {
             simulation.after(OPERATOR_INTERVAL, () -> restart(peer));
             return true;
         }
-        if (cause instanceof IllegalArgumentException && cluster.setup(peer).kind() == MemberSetup.Kind.OLDER_BUILD) {
+        boolean isTooOld = cause instanceof IllegalArgumentException
+                && String.valueOf(cause.getMessage()).contains("only supports");
+        if (isTooOld && cluster.setup(peer).kind() == MemberSetup.Kind.OLDER_BUILD) {
             return true;
         }
-        if (cause instanceof IllegalArgumentException && isWithoutVote(peer)) {
+        if (isTooOld && isWithoutVote(peer)) {
             simulation.after(OPERATOR_INTERVAL, () -> restart(peer));
             return true;
         }
@@ -276,7 +251,8 @@ final class Group<S extends ReplicatedState> {
             if (cause instanceof AssertionError violation) {
                 finding.accept(violation);
             } else if (!mayHalt(peer, cause)) {
-                finding.accept(new AssertionError(peer + " halted: " + cause, cause));
+                finding.accept(
+                        new AssertionError(peer + " of the group " + cluster.name() + " halted: " + cause, cause));
             }
         }
     }

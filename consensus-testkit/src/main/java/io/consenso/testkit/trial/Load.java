@@ -23,6 +23,14 @@ record Load(List<RequestPattern> patterns, Duration interval, int burst, int pen
     static final Load BURSTS = new Load(
             List.of(RequestPattern.CLOSED_LOOP, RequestPattern.BURSTS), Duration.ofMillis(40), 96, 65_536, 64 << 20);
 
+    /** Two clients that wait for their answers. */
+    static final Load LIGHT = new Load(
+            List.of(RequestPattern.CLOSED_LOOP, RequestPattern.CLOSED_LOOP),
+            Duration.ofMillis(40),
+            0,
+            65_536,
+            64 << 20);
+
     /** How a client sends its requests. */
     enum RequestPattern {
         /** Waits for each answer, and then for a random time before the next request. */

@@ -7,39 +7,98 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.testkit.simulation.SimulatedNetwork;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.random.RandomGenerator;
 
-/** A process that is not a member and uses the remote client. It reaches both sides of a partition. */
+/**
+ * A process that is not a member and has a remote client of each group. It reaches both sides of a partition, and has
+ * faults of its own: links to replicas fail in one or both directions, and it is paused or restarted.
+ */
 final class RemoteClient {
     static final PeerId ID = PeerId.of("remote");
 
+    private static final long BETWEEN_FAULTS_MILLIS_MAX = 5_000;
+
+    private final Simulation simulation;
     private final SimulatedNode node;
     private final ClientOptions options;
-    private @Nullable Client client;
+    private final RandomGenerator random;
+    private final Map<String, Client> clients = new HashMap<>();
+    private final List<PeerId> cutFrom = new ArrayList<>();
+    private long faults;
 
     RemoteClient(Simulation simulation, ReplicaOptions ofReplicas) {
+        this.simulation = simulation;
         node = simulation.node(ID);
         node.start();
+        random = simulation.random("remote faults");
         options = ClientOptions.defaults()
                 .withRequestTimeout(ofReplicas.requestTimeout())
                 .withSessionTtl(ofReplicas.sessionTtl());
     }
 
-    CompletableFuture<Bytes> propose(Bytes command) {
-        return node.call(() -> client().propose(command));
+    CompletableFuture<Bytes> propose(String group, Bytes command) {
+        return node.call(() -> client(group).propose(command));
     }
 
-    CompletableFuture<Bytes> query(Bytes query) {
-        return node.call(() -> client().query(query));
+    CompletableFuture<Bytes> query(String group, Bytes query) {
+        return node.call(() -> client(group).query(query));
     }
 
-    private Client client() {
-        if (client == null) {
-            client = Client.open(node.transport(), Group.NAME, options, node.host());
+    private Client client(String group) {
+        return clients.computeIfAbsent(group, name -> Client.open(node.transport(), name, options, node.host()));
+    }
+
+    /** Injects one fault after the other until this time of the simulation. */
+    void injectFaults(List<PeerId> replicas, long untilNanos) {
+        SimulatedNetwork network = simulation.network();
+        cutFrom.forEach(peer -> {
+            network.healOneWay(ID, peer);
+            network.healOneWay(peer, ID);
+        });
+        cutFrom.clear();
+        Duration lasting = Duration.ofMillis(1 + random.nextLong(BETWEEN_FAULTS_MILLIS_MAX));
+        if (simulation.now() + lasting.toNanos() < untilNanos) {
+            inject(replicas, lasting);
+            simulation.after(lasting, () -> injectFaults(replicas, untilNanos));
         }
-        return client;
+    }
+
+    private void inject(List<PeerId> replicas, Duration lasting) {
+        switch (random.nextInt(8)) {
+            case 0 -> node.pause(lasting);
+            case 1 -> {
+                node.crash();
+                clients.clear();
+                node.restart();
+            }
+            case 2, 3, 4 -> replicas.forEach(this::mayCut);
+            default -> {
+                return;
+            }
+        }
+        faults++;
+    }
+
+    private void mayCut(PeerId replica) {
+        cutFrom.add(replica);
+        switch (random.nextInt(5)) {
+            case 0 -> simulation.network().cutOneWay(ID, replica);
+            case 1 -> simulation.network().cutOneWay(replica, ID);
+            case 2 -> simulation.network().cut(ID, replica);
+            default -> {}
+        }
+    }
+
+    long faults() {
+        return faults;
     }
 }

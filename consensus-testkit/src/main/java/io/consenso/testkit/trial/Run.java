@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial;
 
-import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
-import io.consenso.Status;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.testkit.faults.Fault;
 import io.consenso.testkit.faults.FaultKind;
+import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
-import io.consenso.testkit.history.History;
+import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.history.Operation.Outcome;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNetwork.Loss;
@@ -20,12 +20,15 @@ import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.Work;
 import io.consenso.testkit.trace.Trace;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -55,44 +58,77 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     private static final int COMMANDS_AFTER_LOSS = 24;
 
+    /** How often the leader may crash while only it and a witness have the last entries. */
+    private static final int FAILOVERS_MAX = 8;
+
     private final Trial<S> trial;
     private final Environment environment;
     private final FaultSchedule schedule;
+    private final boolean changesMembers;
     private final Simulation simulation;
-    private final Group<S> group;
-    private final SimulatedCluster<ReplicatedState> cluster;
-    private final Costs costs;
+    private final Verdict verdict;
+    private final Nodes nodes;
     private final Traffic traffic;
-    private final History history;
-    private final Application application;
-    private final Clients clients;
-    private final long startedNanos = System.nanoTime();
-    private Optional<AssertionError> finding = Optional.empty();
+    private final List<GroupChecks<S>> groups = new ArrayList<>();
 
-    /** The time limits for requests count from this time at the earliest, because the faults have after-effects. */
-    private long settledAt;
+    /** The group with the load. Faults of the leader refer to it. */
+    private final GroupChecks<S> first;
+
+    private final SimulatedCluster<ReplicatedState> cluster;
+    private final long startedNanos = System.nanoTime();
+    private boolean formsWithoutLate;
 
     Run(Trial<S> trial, long seed, Optional<FaultSchedule> given, Trace trace) {
         this.trial = trial;
         simulation = new Simulation(seed, trace);
-        history = new History(simulation::now);
-        environment = trial.environment(simulation.random("environment"));
+        verdict = new Verdict(simulation);
+        Environment drawn = trial.environment(simulation.random("environment"));
+        FaultOptions options = trial.faults(drawn.replicas(), simulation.random("fault limits"));
+        schedule = given.orElseGet(
+                () -> FaultSchedule.draw(simulation.random("faults"), options, drawn.replicas(), trial.faultyFor()));
+        RandomGenerator random = simulation.random("groups");
+        boolean mayChange = trial.mayChangeMembers(drawn.replicas(), options);
+        int count = mayChange ? trial.groups(random) : 1;
+        environment = count > 1 && random.nextInt(4) > 0 ? drawn.withSlowClocks() : drawn;
+        changesMembers = mayChange && (random.nextBoolean() || count > 1 || trial.hasWitness() || letsNodesLeave());
         traffic = new Traffic(simulation::now, environment.links().delayMin().multipliedBy(2));
-        simulation.network().filter(traffic);
-        schedule = given.orElseGet(() -> FaultSchedule.draw(
-                simulation.random("faults"),
-                trial.faults(environment.replicas()),
-                environment.replicas(),
-                trial.faultyFor()));
+        nodes = nodes(count);
         Load load = environment.hasLongReplies()
                 ? Load.BURSTS
                 : Load.draw(simulation.random("load"), environment.clients());
-        application = new Application(simulation, this::found);
-        costs = new Costs(() -> history.open().size());
-        group = new Group<>(trial, simulation, environment, load, application, costs, this::found);
-        cluster = group.cluster();
+        first = new GroupChecks<>(
+                trial,
+                nodes,
+                environment,
+                load,
+                (engine, machines) -> SimulatedCluster.ofEach(simulation, engine, drawn.replicas(), machines));
+        cluster = first.cluster();
+        groups.add(first);
+        for (int number = 2; number <= count; number++) {
+            String name = "group" + number;
+            groups.add(new GroupChecks<>(
+                    trial,
+                    nodes,
+                    environment.ofFurtherGroup(random),
+                    Load.LIGHT,
+                    (engine, machines) -> cluster.furtherGroup(name, engine, machines)));
+        }
+    }
 
-        clients = new Clients(cluster, history, trial.workload(), environment, load, application);
+    private boolean letsNodesLeave() {
+        return schedule.faults().stream().anyMatch(fault -> fault.kind() == FaultKind.LEAVE);
+    }
+
+    private Nodes nodes(int groupsOnEach) {
+        boolean hasRemote =
+                environment.clients() > 1 && simulation.random("remote").nextBoolean();
+        return new Nodes(
+                simulation,
+                groupsOnEach,
+                verdict,
+                new Application(simulation, verdict::found),
+                new LibraryVersions(simulation, environment),
+                hasRemote ? Optional.of(new RemoteClient(simulation, environment.options())) : Optional.empty());
     }
 
     FaultSchedule schedule() {
@@ -108,47 +144,103 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         try {
             return live();
         } catch (RuntimeException | AssertionError e) {
-            Throwable cause = finding.isPresent() ? finding.get() : e;
+            Throwable cause = verdict.finding().isPresent() ? verdict.finding().get() : e;
             simulation.trace().failure(String.valueOf(cause.getMessage()));
             throw new FailedRun(schedule, cause);
         }
     }
 
     private TrialReport live() {
-        group.start(schedule);
-        clients.start();
+        start();
         watchTraffic(0);
-        watchDeadlines();
+        groups.forEach(GroupChecks::watchDeadlines);
         if (environment.hasLongReplies()) {
             watchSnapshots();
         }
-        pass(trial.faultyFor());
-        group.faults().stopAndMend();
-        application.calm();
-        clients.endOverload();
-        costs.mended();
-        simulation.network().options(environment.linksAtRest());
-        requireNone(costs.excessElections(faults()));
-        serves();
-        requireNone(costs.excessInstallations());
-        servesWithoutItsLeader();
+        verdict.pass(trial.faultyFor());
+        mend();
+        long settledAt = serves();
+        servesWithoutItsLeader(settledAt);
         servesThoughADiskHangs();
-        clients.remote().ifPresent(this::servesRemotely);
+        groups.forEach(GroupChecks::servesRemotely);
+        groups.forEach(group -> group.reachesLibraryVersion(nodes.library().expected()));
         clientsStop();
-        converges();
-        requireLittleLogging();
+        groups.forEach(GroupChecks::converges);
+        groups.forEach(GroupChecks::requireLittleLogging);
         logsCommandsOnceAfterALoss();
-        requireNone(traffic.excessRepetitions());
+        first.requireNone(traffic.excessRepetitions());
         rests();
         closes();
-        new HistoryCheck(history, group.agreement())
-                .require(trial.newModel(operation -> group.agreement().appliedAs(operation.id())));
+        groups.forEach(GroupChecks::requireRightHistory);
         return report();
     }
 
-    private long faults() {
-        return application.timesOutOfThreads()
-                + group.faults().injected().values().stream()
+    private void start() {
+        simulation.network().filter(traffic);
+        simulation.network().options(environment.links());
+        for (SimulatedNode node : cluster.nodes()) {
+            node.disk().options(environment.disk());
+            node.workTakes(Work.WRITE_SNAPSHOT, environment.state().writing());
+            node.workTakes(Work.RESTORE, environment.state().restoring());
+        }
+        cluster.listener(simulation.trace()::listener)
+                .onDiskReplaced(peer -> groups.forEach(group -> group.group().diskLost(peer)));
+        List<SimulatedCluster<ReplicatedState>> clusters =
+                groups.stream().map(GroupChecks::cluster).toList();
+        mayFormWithoutLate(clusters);
+        Faults faults = changesMembers ? schedule.applyToAll(clusters) : schedule.applyTo(cluster);
+        groups.forEach(group -> group.group().suffers(faults));
+        nodes.library().start(clusters, trial.faultyFor());
+        nodes.remote()
+                .ifPresent(remote ->
+                        remote.injectFaults(cluster.peers(), trial.faultyFor().toNanos()));
+        cluster.start();
+        groups.forEach(group -> group.clients().start());
+    }
+
+    /** If some replicas start late, the others form the groups without them in half of the runs. */
+    private void mayFormWithoutLate(List<SimulatedCluster<ReplicatedState>> clusters) {
+        PeerId[] late = schedule.faults().stream()
+                .filter(fault -> fault.kind() == FaultKind.LATE_START)
+                .flatMap(fault -> fault.nodes().stream())
+                .filter(number -> number != Fault.LEADER)
+                .map(cluster::peer)
+                .distinct()
+                .toArray(PeerId[]::new);
+        formsWithoutLate = late.length > 0
+                && 2 * late.length < cluster.peers().size()
+                && simulation.random("formation").nextBoolean();
+        if (formsWithoutLate) {
+            clusters.forEach(group -> group.formWithout(late));
+        }
+    }
+
+    private void mend() {
+        faults().stopAndMend();
+        nodes.application().calm();
+        first.clients().endOverload();
+        simulation.network().options(environment.linksAtRest());
+        for (GroupChecks<S> group : groups) {
+            group.costs().mended();
+            group.requireNone(group.costs().excessElections(causesOfElections()));
+        }
+    }
+
+    private Faults faults() {
+        return first.group().faults();
+    }
+
+    /** Counts the faults and the upgrades. If one group needs a restart of a node, the others may lose their leader. */
+    private long causesOfElections() {
+        long restarts = groups.size() == 1
+                ? 0
+                : cluster.nodes().stream()
+                        .mapToLong(node -> node.incarnations() - 1)
+                        .sum();
+        return restarts
+                + nodes.library().upgrades()
+                + nodes.application().timesOutOfThreads()
+                + faults().injected().values().stream()
                         .mapToLong(count -> count)
                         .sum();
     }
@@ -158,7 +250,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         long sent = simulation.network().sent();
         long allowed = FRAMES_PER_SECOND * environment.replicas();
         if (sent - sentBefore > allowed && sent - sentBefore > allowed + framesForSnapshots()) {
-            found(new AssertionError("too many messages: " + (sent - sentBefore) + " within a second"));
+            verdict.found(new AssertionError("too many messages: " + (sent - sentBefore) + " within a second"));
         }
         simulation.after(Duration.ofSeconds(1), () -> watchTraffic(sent));
     }
@@ -173,42 +265,40 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     /** The replies that sessions store are bounded. Each snapshot contains them. */
     private void watchSnapshots() {
-        costs.excessSnapshot(snapshotBytes()).ifPresent(excess -> found(new AssertionError(excess)));
+        first.costs().excessSnapshot(snapshotBytes()).ifPresent(excess -> verdict.found(new AssertionError(excess)));
         simulation.after(Duration.ofMillis(500), this::watchSnapshots);
     }
 
-    /** Every request is answered before its deadline, also during faults. */
-    private void watchDeadlines() {
-        clients.overdue()
-                .ifPresent(late -> found(new AssertionError(late + System.lineSeparator() + cluster.describe())));
-        simulation.after(Duration.ofMillis(100), this::watchDeadlines);
-    }
-
     /**
-     * After the faults, the group must soon have a leader, and new requests must succeed on every replica.
+     * After the faults, each group must soon have a leader, and new requests must succeed on every replica. Returns when the
+     * after-effects of the faults are over.
      */
-    private void serves() {
-        // A replica that closes waits for the snapshot that it restores or writes. Its next start restores it again.
-        cluster.awaitLeader(timeouts(10)
-                .plus(environment.state().restoring().multipliedBy(2))
-                .plus(environment.state().writing()));
+    private long serves() {
+        groups.forEach(GroupChecks::electsALeader);
         awaitAllMembers();
-        settledAt = simulation.now() + timeouts(5).toNanos();
-        cluster.peersWithData().forEach(this::serves);
+        long settledAt = simulation.now() + first.timeouts(5).toNanos();
+        for (GroupChecks<S> group : groups) {
+            group.settlesAt(settledAt);
+            group.serves();
+            group.requireNone(group.costs().excessInstallations());
+        }
+        return settledAt;
     }
 
     /** Waits until the operator has added all removed replicas. */
     private void awaitAllMembers() {
-        require(
-                simulation.runUntil(group.faults()::areAllMembers, timeoutsToCatchUp(150)),
-                "not all replicas are members again");
+        if (!verdict.poll(faults()::areAllMembers, first.timeoutsToCatchUp(150))) {
+            throw new AssertionError(groups.stream()
+                    .map(group -> group.cluster().describe())
+                    .collect(Collectors.joining(System.lineSeparator(), "not all replicas are members again: ", "")));
+        }
     }
 
     /** Waits for a leader of all replicas. Only then may one of them fail. */
     private PeerId awaitLeaderOfAll() {
-        cluster.awaitLeader(timeouts(10));
+        first.awaitLeader();
         awaitAllMembers();
-        return cluster.awaitLeader(timeouts(10));
+        return first.awaitLeader();
     }
 
     /**
@@ -216,85 +306,105 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      * links that lose frames. A replica that is behind must not prevent an election. Continuous queries must not
      * prevent the new leader from sending lost entries again.
      */
-    private void servesWithoutItsLeader() {
+    private void servesWithoutItsLeader(long settledAt) {
         if (environment.replicas() < 3) {
             return;
         }
         passWithoutLoadUntil(settledAt);
-        if (group.faults().injected().containsKey(FaultKind.REPLAY)) {
+        if (faults().injected().containsKey(FaultKind.REPLAY)) {
             // A repeated heartbeat of the crashed leader would delay the election.
             passWithoutLoadUntil(
-                    trial.faultyFor().plus(LATE_FRAMES).plus(timeouts(1)).toNanos());
+                    trial.faultyFor().plus(LATE_FRAMES).plus(first.timeouts(1)).toNanos());
         }
         PeerId leader = awaitLeaderOfAll();
         PeerId follower = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
         cluster.crash(follower);
-        pass(timeouts(2));
+        verdict.pass(first.timeouts(2));
         cluster.restart(follower);
-        simulation.runUntil(() -> cluster.replica(follower).isPresent(), timeoutsToCatchUp(1));
-        PeerId last = awaitLeaderOfAll();
-        awaitDataFor(last);
-        cluster.crash(last);
-        cluster.awaitLeader(timeouts(10));
+        verdict.passUntil(
+                () -> groups.stream()
+                        .allMatch(group -> group.cluster().replica(follower).isPresent()),
+                first.timeoutsToCatchUp(1));
+        PeerId last = crashLeader();
+        groups.forEach(GroupChecks::awaitLeader);
         simulation
                 .network()
                 .options(isQuicklyFetched() ? environment.links().withLoss(0.05) : environment.linksAtRest());
-        clients.startReader();
-        pass(timeouts(2));
-        cluster.peersWithData().stream().filter(peer -> !peer.equals(last)).forEach(this::serves);
-        clients.stopReader();
+        first.clients().startReader();
+        verdict.pass(first.timeouts(2));
+        groups.forEach(group -> group.servesWithout(last));
+        first.clients().stopReader();
         simulation.network().options(environment.linksAtRest());
         cluster.restart(last);
-        cluster.peersWithData().forEach(this::serves);
+        groups.forEach(GroupChecks::serves);
     }
 
     /**
-     * The disk of the leader hangs. When its buffers are full, another replica must lead. Not checked in other
-     * replication styles, because their entries contain replies of any length.
+     * Crashes the leader under load, and returns it. A group stops if only that node and a witness have an entry. So the
+     * other replicas must catch up first. If one falls behind again just before the crash, the leader returns for another
+     * attempt.
      */
+    private PeerId crashLeader() {
+        for (int attempt = 1; ; attempt++) {
+            PeerId leader = awaitLeaderOfAll();
+            first.require(
+                    verdict.passUntil(() -> !isWitnessAheadWithout(leader), first.timeToCatchUp()),
+                    "no replica with data catches up with the witness");
+            cluster.crash(leader);
+            if (!trial.hasWitness()) {
+                return leader;
+            }
+            // The last frames of the leader may still arrive.
+            verdict.pass(first.timeouts(1));
+            if (!isWitnessAheadWithout(leader)) {
+                return leader;
+            }
+            first.require(attempt < FAILOVERS_MAX, "the replicas with data are behind at every crash of the leader");
+            cluster.restart(leader);
+            groups.forEach(GroupChecks::electsALeader);
+        }
+    }
+
+    /** Returns whether, in some group, the witness is needed for a majority and has an entry that the others lack. */
+    private boolean isWitnessAheadWithout(PeerId failed) {
+        if (!trial.hasWitness() || environment.replicas() > 4) {
+            return false;
+        }
+        return groups.stream()
+                .map(GroupChecks::cluster)
+                .anyMatch(group -> group.peersWithData().stream()
+                        .filter(peer -> !peer.equals(failed))
+                        .noneMatch(peer -> hasEntriesOfWitness(group, peer)));
+    }
+
+    /** Compares each entry, because a log of Multi-Paxos can have gaps. */
+    private boolean hasEntriesOfWitness(SimulatedCluster<?> group, PeerId peer) {
+        Log own = group.node(peer).disk().durable(group.name());
+        Log ofWitness = group.node(group.peer(environment.replicas())).disk().durable(group.name());
+        long committed = group.replica(peer)
+                .map(replica -> replica.status().commitIndex())
+                .orElse(0L);
+        return LongStream.rangeClosed(committed + 1, ofWitness.lastIndex())
+                .allMatch(index -> own.epochAt(index).orElse(-1)
+                        >= ofWitness.epochAt(index).orElse(Long.MAX_VALUE));
+    }
+
+    /** The disk of the leader hangs, and the others must answer. Checked in the runs that fill its buffers, and some more. */
     private void servesThoughADiskHangs() {
-        if (environment.replicas() < 3 || !environment.hasSmallLimits() || !trial.isActive()) {
+        boolean isDrawn = simulation.random("hanging disk").nextInt(8) == 0;
+        if (environment.replicas() < 3 || trial.replacesStorage() || !(environment.hasSmallLimits() || isDrawn)) {
             return;
         }
         PeerId leader = awaitLeaderOfAll();
-        awaitDataFor(leader);
-        long electionsBefore = costs.elections();
-        long end = simulation.now() + timeouts(30).toNanos();
-        cluster.node(leader).disk().stall(timeouts(30));
-        pass(timeouts(10));
-        cluster.peersWithData().stream().filter(peer -> !peer.equals(leader)).forEach(this::serves);
-        require(
-                simulation.now() < end || costs.elections() > electionsBefore,
+        long electionsBefore = first.costs().elections();
+        long end = simulation.now() + first.slowTimeouts(30).toNanos();
+        cluster.node(leader).disk().stall(first.slowTimeouts(30));
+        verdict.pass(first.timeouts(10));
+        first.servesWithout(leader);
+        first.require(
+                simulation.now() < end || first.costs().elections() > electionsBefore,
                 "the group waited for the disk of its leader");
         passWithoutLoadUntil(end);
-    }
-
-    /**
-     * In a group with a witness, waits until no replica is late. Otherwise only the leader and the witness might have a
-     * command, and the others could not lead. Under load, a slow write or a snapshot can make a replica late at any
-     * time. So the clients pause, and then send requests for less than a heartbeat interval.
-     */
-    private void awaitDataFor(PeerId leader) {
-        if (trial.hasWitness()) {
-            long deadline = simulation.now() + timeToCatchUp().toNanos();
-            boolean haveLog = false;
-            while (!haveLog) {
-                require(simulation.now() < deadline, "not all replicas have the commands of the leader");
-                clients.pause(timeouts(3));
-                pass(timeouts(2));
-                haveLog = cluster.peersWithData().stream().allMatch(peer -> hasLogOf(leader, peer));
-                // The leader must learn it, too.
-                pass(timeouts(1));
-            }
-            pass(timeouts(1).dividedBy(20));
-        }
-    }
-
-    private boolean hasLogOf(PeerId leader, PeerId peer) {
-        Status status = cluster.status(peer);
-        return status.unsyncedBytes() == 0
-                && status.commitIndex()
-                        >= cluster.node(leader).storage().log(Group.NAME).lastIndex();
     }
 
     /** Returns whether a snapshot arrives within seconds although some of its pieces are lost. */
@@ -319,115 +429,56 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 .orElse(0);
     }
 
-    private void servesRemotely(Client remote) {
-        serves("the remote client gets no answer to a command", () -> remote.askRemotely(false));
-        serves("the remote client gets no answer to a query", () -> remote.askRemotely(true));
-    }
-
     private void clientsStop() {
-        clients.stop();
-        pass(environment.options().requestTimeout().plus(timeouts(2)));
-        require(history.open().isEmpty(), "never answered: " + history.open());
-    }
-
-    private void serves(PeerId peer) {
-        serves(peer, false);
-        serves(peer, true);
-    }
-
-    private void serves(PeerId peer, boolean isQuery) {
-        serves(
-                peer + " answers no " + (isQuery ? "query" : "command"),
-                () -> clients.first().ask(peer, isQuery));
-    }
-
-    /**
-     * Repeats a request until the replica answers it. The first attempts may fail because of messages from before the
-     * end of the faults.
-     */
-    private void serves(String otherwise, Supplier<CompletableFuture<Bytes>> request) {
-        long deadline = Math.max(simulation.now(), settledAt) + timeToCatchUp().toNanos();
-        boolean isServed = false;
-        while (!isServed) {
-            require(simulation.now() < deadline, otherwise);
-            var answer = request.get();
-            simulation.runUntil(() -> answer.isDone() || hasFinding(), timeouts(10));
-            isServed = answer.isDone() && !answer.isCompletedExceptionally();
-            if (!isServed) {
-                pass(timeouts(1).dividedBy(10));
-            }
-        }
-    }
-
-    /** All replicas run and have applied the same commands. */
-    private void converges() {
-        cluster.awaitConverged(timeToCatchUp());
-        for (PeerId peer : cluster.peersWithData()) {
-            int applied = group.machine(peer).applied();
-            require(
-                    applied == group.agreement().size(),
-                    peer + " holds " + applied + " of " + group.agreement().size() + " commands");
-        }
-        cluster.peersWithData()
-                .forEach(peer -> trial.checkAtEnd(group.machine(peer).machine()));
-    }
-
-    /**
-     * Each command is written once if the links keep the order of frames. Other links cause retries. In other
-     * replication styles the log contains updates or decisions instead of commands.
-     */
-    private void requireLittleLogging() {
-        if (environment.links().inOrder() && trial.isActive()) {
-            requireNone(costs.excessLogging(environment.replicas(), history.operations(), maySessionsExpire()));
-        }
+        groups.forEach(group -> group.clients().stop());
+        verdict.pass(environment.options().requestTimeout().plus(first.timeouts(2)));
+        groups.forEach(GroupChecks::hasAnsweredAll);
     }
 
     /** A follower forwards commands one by one, and the first one is lost. The others must not be logged twice. */
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
     private void logsCommandsOnceAfterALoss() {
-        PeerId leader = cluster.awaitLeader(timeouts(10));
+        PeerId leader = first.awaitLeader();
         Optional<PeerId> follower = cluster.peersWithData().stream()
                 .filter(peer -> !peer.equals(leader))
                 .findFirst();
-        if (follower.isEmpty() || !trial.isActive() || maySessionsExpire() || environment.hasLongReplies()) {
+        if (follower.isEmpty() || !trial.isActive() || first.maySessionsExpire() || environment.hasLongReplies()) {
             return;
         }
-        serves(follower.get(), false);
-        cluster.awaitConverged(timeToCatchUp());
-        int before = history.operations().size();
-        costs.countLoggingAnew();
+        first.serves(follower.get(), false);
+        cluster.awaitConverged(first.timeToCatchUp());
+        int before = first.history().operations().size();
+        first.costs().countLoggingAnew();
         traffic.loseNextForward();
         for (int i = 0; i < COMMANDS_AFTER_LOSS; i++) {
-            clients.first().ask(follower.get(), false);
-            pass(Duration.ofNanos(10_000));
+            first.clients().first().ask(follower.get(), false);
+            verdict.pass(Duration.ofNanos(10_000));
         }
-        simulation.runUntil(() -> history.open().isEmpty(), timeToCatchUp());
-        cluster.awaitConverged(timeToCatchUp());
-        requireNone(costs.repeatedLogging(
-                environment.replicas(),
-                history.operations().subList(before, history.operations().size())));
-    }
-
-    private boolean maySessionsExpire() {
-        return environment.options().sessionTtl().toNanos() < simulation.now()
-                || group.faults().injected().containsKey(FaultKind.CLOCK_JUMP);
-    }
-
-    private void requireNone(Optional<String> excess) {
-        require(excess.isEmpty(), excess.orElse(""));
+        simulation.runUntil(() -> first.history().open().isEmpty(), first.timeToCatchUp());
+        cluster.awaitConverged(first.timeToCatchUp());
+        first.requireNone(first.costs()
+                .repeatedLogging(
+                        environment.replicas(),
+                        first.history()
+                                .operations()
+                                .subList(before, first.history().operations().size())));
     }
 
     /** An idle group elects no leader and sends few messages. */
     private void rests() {
-        long electionsBefore = costs.elections();
+        long electionsBefore = elections();
         long eventsBefore = simulation.eventsFired();
-        Duration rest = timeouts(20);
-        pass(rest);
-        require(costs.elections() == electionsBefore, "an idle group changed its leader");
+        Duration rest = first.timeouts(20);
+        verdict.pass(rest);
+        first.require(elections() == electionsBefore, "an idle group changed its leader");
         long events = simulation.eventsFired() - eventsBefore;
-        long allowed = IDLE_EVENTS_PER_SECOND * environment.replicas() * rest.toSeconds();
-        require(events <= allowed, "an idle group had " + events + " events within " + rest);
+        long allowed = IDLE_EVENTS_PER_SECOND * environment.replicas() * groups.size() * rest.toSeconds();
+        first.require(events <= allowed, "an idle group had " + events + " events within " + rest);
         requireShortLog();
+    }
+
+    private long elections() {
+        return groups.stream().mapToLong(group -> group.costs().elections()).sum();
     }
 
     /**
@@ -436,23 +487,25 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      */
     private void requireShortLog() {
         for (PeerId peer : cluster.peers()) {
-            require(cluster.status(peer).pending() == 0, peer + " still has requests to answer");
+            first.require(cluster.status(peer).pending() == 0, peer + " still has requests to answer");
         }
-        long deadline =
-                simulation.now() + LATE_FRAMES.toNanos() + timeoutsToCatchUp(20).toNanos();
+        long deadline = simulation.now()
+                + LATE_FRAMES.toNanos()
+                + first.timeoutsToCatchUp(20).toNanos();
         Optional<PeerId> keeping = Optional.of(cluster.peers().get(0));
         while (keeping.isPresent()) {
-            require(simulation.now() < deadline, keeping.get() + " keeps too much of the log");
+            first.require(simulation.now() < deadline, keeping.get() + " keeps too much of the log");
             // If nothing was applied since the last snapshot, a new one does not shorten the log.
-            serves(cluster.peers().get(0));
-            cluster.awaitConverged(timeToCatchUp());
+            first.serves(cluster.peers().get(0));
+            cluster.awaitConverged(first.timeToCatchUp());
             cluster.peers()
                     .forEach(peer -> cluster.await(
-                            cluster.checkpoint(peer), timeoutsToCatchUp(10).plus(LATE_FRAMES)));
-            pass(timeouts(1));
+                            cluster.checkpoint(peer),
+                            first.timeoutsToCatchUp(10).plus(LATE_FRAMES)));
+            verdict.pass(first.timeouts(1));
             keeping = cluster.peers().stream().filter(this::isLogTooLong).findFirst();
             if (keeping.isPresent()) {
-                pass(timeouts(5));
+                verdict.pass(first.timeouts(5));
             }
         }
     }
@@ -470,35 +523,44 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     /** A replica that closes completes every future. */
     @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
     private void closes() {
-        clients.askEverywhere();
+        groups.forEach(group -> group.clients().askEverywhere());
         for (PeerId peer : cluster.peers()) {
-            cluster.node(peer).run(() -> cluster.replica(peer).ifPresent(Replica::close));
+            groups.forEach(group ->
+                    cluster.node(peer).run(() -> group.cluster().replica(peer).ifPresent(Replica::close)));
         }
-        pass(timeouts(1));
-        require(history.open().isEmpty(), "closed, but never answered: " + history.open());
+        verdict.pass(first.timeouts(1));
+        groups.forEach(GroupChecks::hasAnsweredAll);
     }
 
     private TrialReport report() {
         return new TrialReport(
                 1,
-                history.count(Outcome.OK),
-                history.count(Outcome.FAILED),
-                history.count(Outcome.UNKNOWN),
-                group.agreement().size(),
+                count(Outcome.OK),
+                count(Outcome.FAILED),
+                count(Outcome.UNKNOWN),
+                groups.stream()
+                        .mapToLong(group -> group.group().agreement().size())
+                        .sum(),
                 Duration.ofNanos(simulation.now()),
                 Duration.ofNanos(System.nanoTime() - startedNanos),
                 simulation.eventsFired(),
                 simulation.network().delivered(),
                 Stream.of(Loss.values()).mapToLong(simulation.network()::lost).sum(),
-                group.faults().injected(),
+                faults().injected(),
                 effects(),
                 simulation.trace().hash());
     }
 
+    private long count(Outcome outcome) {
+        return groups.stream()
+                .mapToLong(group -> group.history().count(outcome))
+                .sum();
+    }
+
     private Map<String, Long> effects() {
-        Map<String, Long> effects = new TreeMap<>(application.effects());
-        effects.putAll(clients.effects());
-        effects.putAll(group.faults().effects());
+        Map<String, Long> effects = new TreeMap<>(nodes.application().effects());
+        effects.putAll(first.clients().effects());
+        effects.putAll(faults().effects());
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()
                     .mapToLong(node -> node.worked(what))
@@ -507,56 +569,25 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         }
         effects.put(
                 "long replies",
-                environment.hasLongReplies() ? (long) group.agreement().size() : 0);
+                environment.hasLongReplies() ? (long) first.group().agreement().size() : 0);
         effects.put("replica sleeps", traffic.slept());
         effects.put("queued frames", simulation.network().queued());
-        effects.put("nodes with an empty disk", (long) group.faults().wiped().size());
-        effects.put("formed without late nodes", group.formsWithoutLate() ? 1L : 0L);
+        effects.put("nodes with an empty disk", (long) faults().wiped().size());
+        effects.put("formed without late nodes", formsWithoutLate ? 1L : 0L);
+        effects.put("further groups", groups.size() - 1L);
+        effects.put("runs with slow clocks", environment.slowdown(groups.size()) > 1 ? 1L : 0L);
+        effects.put("upgraded libraries", nodes.library().upgrades());
+        effects.put(
+                "faults of the remote client",
+                nodes.remote().map(RemoteClient::faults).orElse(0L));
         return effects;
     }
 
-    /** Lets time pass until a check has failed, and then throws its error. */
-    private void pass(Duration time) {
-        simulation.runUntil(this::hasFinding, time);
-        finding.ifPresent(error -> {
-            throw error;
-        });
-    }
-
+    /** Lets time pass in which no check needs the load, which costs much CPU time. */
     private void passWithoutLoadUntil(long end) {
         Duration time = Duration.ofNanos(Math.max(0, end - simulation.now()));
-        clients.pause(time);
-        pass(time);
-    }
-
-    private boolean hasFinding() {
-        return finding.isPresent();
-    }
-
-    private void found(AssertionError error) {
-        if (finding.isEmpty()) {
-            finding = Optional.of(error);
-        }
-    }
-
-    private void require(boolean condition, String what) {
-        if (!condition) {
-            throw new AssertionError(what + System.lineSeparator() + cluster.describe());
-        }
-    }
-
-    private Duration timeouts(int count) {
-        return environment.limits().electionTimeout().multipliedBy(count);
-    }
-
-    /** With small limits, a replica receives the missing entries in many small messages. */
-    private Duration timeToCatchUp() {
-        return timeoutsToCatchUp(environment.hasSmallLimits() ? 60 : 10);
-    }
-
-    /** Returns this number of election timeouts, plus the time to fetch and restore a snapshot. */
-    private Duration timeoutsToCatchUp(int count) {
-        return timeouts(count).plus(environment.catchingUp());
+        groups.forEach(group -> group.clients().pause(time));
+        verdict.pass(time);
     }
 
     @Override

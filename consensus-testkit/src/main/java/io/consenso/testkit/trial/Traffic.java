@@ -28,7 +28,7 @@ final class Traffic implements FrameFilter {
     private long slept;
     private boolean losesForward;
 
-    private record Request(PeerId to, Bytes frame) {}
+    private record Request(String group, PeerId to, Bytes frame) {}
 
     Traffic(LongSupplier clock, Duration roundTripMin) {
         this.clock = clock;
@@ -40,8 +40,8 @@ final class Traffic implements FrameFilter {
         if (frame.get(0) == ASLEEP) {
             slept++;
         } else if (frame.get(0) == SNAPSHOT_REQUEST) {
-            requested(new Request(to, frame));
-        } else if (frame.get(0) == FORWARD && losesForward) {
+            requested(new Request(group, to, frame));
+        } else if (frame.get(0) == FORWARD && losesForward && group.equals(Group.NAME)) {
             losesForward = false;
             return Verdict.DROP;
         }

@@ -14,6 +14,7 @@ import io.consenso.spi.Transport;
 import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.EngineObserver;
 import io.consenso.testkit.engine.ProtocolInvariants;
+import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.Model;
@@ -37,6 +38,8 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Tests a state machine in a simulated group of replicas under load and random faults.
@@ -76,6 +79,7 @@ public final class Trial<S extends ReplicatedState> {
     private final Map<String, Consumer<S>> endings = new LinkedHashMap<>();
     private final Map<String, Consumer<S>> invariants = new LinkedHashMap<>();
     private List<Integer> replicas = List.of(3, 5);
+    private List<Integer> groups = List.of(1);
     private boolean hasWitness;
     private List<Integer> clients = List.of(2, 4, 8);
     private Workload workload = Workload.commands(random -> Bytes.ofLong(random.nextLong()));
@@ -108,6 +112,24 @@ public final class Trial<S extends ReplicatedState> {
     /** Sets the possible numbers of replicas; each run draws one. Default: 3 or 5. */
     public Trial<S> replicas(Integer... sizes) {
         replicas = List.of(sizes);
+        return this;
+    }
+
+    /**
+     * Sets the possible numbers of groups; each run draws one. All groups run on the same nodes, each with its own state
+     * machines and clients, and all are checked. The further groups have few requests and sleep between them. In most of
+     * these runs, timers slow down as on a node with many groups. Default: 1.
+     *
+     * <p>A run has one group if it {@linkplain #storage replaces the storage}, or if the members cannot change, which the
+     * replacement of a shared disk needs: without {@link FaultKind#LEAVE}, or with other quorums than majorities.
+     *
+     * @throws IllegalArgumentException if there is no number, or one below 1
+     */
+    public Trial<S> groups(Integer... counts) {
+        if (counts.length == 0 || Stream.of(counts).anyMatch(count -> count < 1)) {
+            throw new IllegalArgumentException("a run needs at least one group: " + List.of(counts));
+        }
+        groups = List.of(counts);
         return this;
     }
 
@@ -320,8 +342,25 @@ public final class Trial<S extends ReplicatedState> {
         return workload;
     }
 
-    FaultOptions faults(int size) {
-        return faults.apply(FaultOptions.everything((size - 1) / 2));
+    /** Draws the options of a schedule. In a quarter of the runs, any number of nodes is down or cut off at once. */
+    FaultOptions faults(int size, RandomGenerator random) {
+        FaultOptions minority = FaultOptions.everything((size - 1) / 2);
+        return faults.apply(random.nextInt(4) == 0 ? minority.withLimits(size, size) : minority);
+    }
+
+    /** Returns whether the members of a group may change although the schedule lets no node leave. */
+    boolean mayChangeMembers(int size, FaultOptions options) {
+        Membership all = Membership.of(IntStream.rangeClosed(1, size)
+                .mapToObj(number -> PeerId.of("n" + number))
+                .toList());
+        return options.kinds().contains(FaultKind.LEAVE)
+                && engine.writeQuorum(all) == all.majority()
+                && engine.electionQuorum(all) == all.majority();
+    }
+
+    /** Draws the number of groups of a run. */
+    int groups(RandomGenerator random) {
+        return replacesStorage() ? 1 : groups.get(random.nextInt(groups.size()));
     }
 
     /** Returns the observers. Their message type is not checked. */

@@ -143,14 +143,16 @@ final class RecipeTrial {
     private void runWithFaults() {
         check();
         simulation.network().options(LinkOptions.hostile());
-        FaultSchedule schedule = FaultSchedule.draw(simulation.random("faults"), FaultOptions.everything(1), 3, FAULTY);
+        int downMax = simulation.random("fault limits").nextInt(4) == 0 ? 3 : 1;
+        FaultSchedule schedule =
+                FaultSchedule.draw(simulation.random("faults"), FaultOptions.everything(downMax), 3, FAULTY);
         cluster.start();
         Faults faults = schedule.applyTo(cluster);
         simulation.run(FAULTY);
         faults.stopAndMend();
         simulation.network().options(LinkOptions.reliable());
-        assertThat(simulation.runUntil(this::areAllUp, TIMEOUT))
-                .as("all are up")
+        assertThat(simulation.runUntil(() -> areAllUp() && faults.areAllMembers(), TIMEOUT.multipliedBy(2)))
+                .as("all are up, and members")
                 .isTrue();
         cluster.awaitLeader(TIMEOUT);
         guarantees.enter(Phase.HEALTHY);

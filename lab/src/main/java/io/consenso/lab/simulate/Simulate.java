@@ -110,6 +110,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--replicas", description = "How many replicas; 3 or 5 by default.")
     private Integer replicas;
 
+    @Option(names = "--groups", description = "How many groups share the nodes; by default mostly 1, else 2, 3 or 5.")
+    private Integer groups;
+
     @Option(names = "--witness", description = "The last replica of each group is a witness.")
     private boolean witness;
 
@@ -277,6 +280,7 @@ public final class Simulate implements Callable<Integer> {
                         + (registers == Registers.ACTIVE ? "" : " --style=" + registers.word())
                         + " --faulty-seconds=" + faultySeconds
                         + (replicas == null ? "" : " --replicas=" + replicas)
+                        + (groups == null ? "" : " --groups=" + groups)
                         + (kinds.isEmpty() ? "" : " --faults=" + String.join(",", kinds))
                         + (witness ? " --witness" : ""));
         if (witness) {
@@ -284,6 +288,9 @@ public final class Simulate implements Callable<Integer> {
         }
         if (replicas != null) {
             trial.replicas(replicas);
+        }
+        if (groups != null) {
+            named(() -> trial.groups(groups));
         }
         if (schedule != null) {
             trial.schedule(FaultSchedule.parse(schedule));

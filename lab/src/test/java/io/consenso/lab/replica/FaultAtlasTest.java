@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -94,24 +94,31 @@ class FaultAtlasTest extends ReplicaTest {
     }
 
     @Test
-    void noMoreThanAMinorityOfDisksIsDamagedAndOneAtATime() {
-        Faults three = apply("1s lost-disk n2 0.5s; 6s rot-vote n3 0.5s");
-        load(8_000);
-        assertThat(three.injected()).containsOnlyKeys(FaultKind.LOST_DISK);
-        assertThat(three.skipped()).containsOnlyKeys(FaultKind.ROT_VOTE);
+    void withFixedMembersEveryDiskCanBeDamagedButOnlyOneAtATime() {
+        Faults faults = apply("1s lost-disk n2 1s; 1.5s lost-disk n3 1s; 5s rot-vote n3 0.5s; 9s lost-disk n1 0.5s");
+        load(12_000);
+        assertThat(faults.skipped()).containsOnly(Map.entry(FaultKind.LOST_DISK, 1L));
+        assertThat(faults.replaced()).containsExactlyElementsOf(cluster.peers());
         assertThatAllIsWell();
+    }
 
-        options = ReplicaOptions.builder();
-        start(5, 2);
-        propose(N2, "first");
-        Faults five = FaultSchedule.parse(
-                        "1s lost-disk n2 1s; 1.5s lost-disk n3 1s; 6s rot-vote n3 1s; 12s lost-disk n4 1s")
-                .applyTo(cluster);
-        simulation.run(Duration.ofSeconds(20));
-        assertThat(five.injected()).containsOnlyKeys(FaultKind.LOST_DISK, FaultKind.ROT_VOTE);
-        assertThat(five.skipped()).containsEntry(FaultKind.LOST_DISK, 2L);
-        assertThat(five.replaced()).containsExactly(N2, N3);
-        cluster.awaitConverged(Duration.ofSeconds(5));
+    @Test
+    void theDisksOfRemovedMembersCanBeLostTogetherButNotThatOfTheLastVoter() {
+        Faults faults =
+                apply("1s leave n2 5s; 1s leave n3 5s; 4s lost-disk n1 1s; 4s lost-disk n2 1s; 4s wiped-disk n3 1s");
+        load(9_000);
+        assertThat(faults.skipped()).containsOnly(Map.entry(FaultKind.LOST_DISK, 1L));
+        assertThat(faults.replaced()).containsExactly(N2, N3);
+        assertThat(faults.areAllMembers()).isTrue();
+        assertThatAllIsWell();
+    }
+
+    @Test
+    void oneRequestReplacesAllVoters() {
+        Faults faults = apply("1s leave n2 2s; 1s leave n3 2s; 3.001s leave n1 2s");
+        load(7_000);
+        assertThat(faults.effects()).containsEntry("all voters replaced", 1L);
+        assertThatAllIsWell();
     }
 
     @Test

@@ -1,0 +1,214 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.faults;
+
+import io.consenso.PeerId;
+import io.consenso.testkit.simulation.MemberSetup;
+import io.consenso.testkit.simulation.MembershipOperator;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/**
+ * Groups of replicas on the same nodes as the target of faults. The first group defines the leader, and only its members
+ * leave or get another setup. A lost disk affects all groups.
+ */
+final class ReplicaGroups implements FaultTarget {
+    private final List<SimulatedCluster<?>> groups;
+    private final SimulatedCluster<?> first;
+    private final Procedures procedures;
+    private final RandomGenerator random;
+    private final LostStorageOption option;
+
+    /** One for each group; none if the members never change. */
+    private final List<MembershipOperator> operators;
+
+    /** For each damaged disk, whether its node leaves the groups before it gets a new one. */
+    private final Map<PeerId, Boolean> leavesFirst = new HashMap<>();
+
+    /** What the operator does. */
+    enum Procedures {
+        /** Never changes the members, and replaces disks with {@code replaceLostStorage}. For one group only. */
+        FIXED_MEMBERS,
+        /** Removes a node that leaves or has a damaged disk, and adds it again. */
+        REMOVAL,
+        /** Also keeps some nodes that leave as learners, and replaces some disks with {@code replaceStorage}. */
+        ALL
+    }
+
+    ReplicaGroups(List<? extends SimulatedCluster<?>> groups, Procedures procedures) {
+        this.groups = List.copyOf(groups);
+        this.procedures = procedures;
+        first = groups.get(0);
+        random = first.simulation().random("operator");
+        option = new LostStorageOption(first);
+        operators = procedures == Procedures.FIXED_MEMBERS
+                ? List.of()
+                : groups.stream().map(MembershipOperator::new).toList();
+    }
+
+    @Override
+    public Simulation simulation() {
+        return first.simulation();
+    }
+
+    @Override
+    public List<SimulatedNode> nodes() {
+        return first.nodes();
+    }
+
+    @Override
+    public Optional<PeerId> leader() {
+        return first.leader();
+    }
+
+    @Override
+    public boolean hasOperator() {
+        return true;
+    }
+
+    @Override
+    public boolean hasJoined(PeerId peer) {
+        return groups.stream()
+                .allMatch(group -> group.node(peer).disk().durable(group.name()).lastIndex() > 0);
+    }
+
+    @Override
+    public boolean mayLoseDisk(PeerId peer) {
+        return operators.isEmpty()
+                ? option.mayLoseDisk()
+                : operators.stream().allMatch(operator -> operator.mayLoseDisk(peer));
+    }
+
+    @Override
+    public void diskDamaged(PeerId peer) {
+        option.diskDamaged();
+        operators.forEach(operator -> operator.diskDamaged(peer));
+        leavesFirst.put(peer, procedures != Procedures.ALL || random.nextBoolean());
+    }
+
+    @Override
+    public boolean isReplaceable(PeerId peer) {
+        if (operators.isEmpty()) {
+            return option.haveOthersAllData(peer);
+        }
+        if (!leavesFirst(peer)) {
+            return true;
+        }
+        operators.forEach(operator -> operator.discardDisk(peer));
+        return operators.stream().allMatch(operator -> operator.isRemoved(peer));
+    }
+
+    private boolean leavesFirst(PeerId peer) {
+        return leavesFirst.getOrDefault(peer, true);
+    }
+
+    @Override
+    public void replaceDisk(PeerId peer) {
+        if (operators.isEmpty()) {
+            first.replaceDisk(peer);
+        } else if (leavesFirst(peer)) {
+            endFormation();
+            first.joinWithEmptyDisk(peer);
+        } else {
+            loseDisk(peer);
+        }
+        operators.forEach(operator -> operator.diskReplaced(peer));
+    }
+
+    @Override
+    public void loseDisk(PeerId peer) {
+        if (!operators.isEmpty()) {
+            endFormation();
+        }
+        first.loseDisk(peer);
+    }
+
+    /** {@code formWithout} may name only replicas that have never been started. */
+    private void endFormation() {
+        groups.forEach(SimulatedCluster::formWithout);
+    }
+
+    @Override
+    public boolean hasRecovered(PeerId peer) {
+        return operators.isEmpty()
+                ? option.hasRecovered(peer)
+                : operators.stream().noneMatch(operator -> operator.isInRepair(peer));
+    }
+
+    @Override
+    public boolean hasReplacementFailed(PeerId peer) {
+        return operators.isEmpty() && isHalted(peer);
+    }
+
+    @Override
+    public boolean isHalted(PeerId peer) {
+        return first.isHalted(peer);
+    }
+
+    @Override
+    public boolean removeMember(PeerId peer) {
+        if (operators.isEmpty()) {
+            return false;
+        }
+        return procedures == Procedures.ALL && random.nextInt(4) == 0
+                ? operators.get(0).demote(peer)
+                : operators.get(0).remove(peer);
+    }
+
+    @Override
+    public void addMember(PeerId peer) {
+        operators.forEach(operator -> operator.add(peer));
+    }
+
+    @Override
+    public boolean areAllMembers() {
+        return operators.stream().allMatch(MembershipOperator::areAllMembers);
+    }
+
+    @Override
+    public boolean isChangingMembers() {
+        return !operators.stream().allMatch(MembershipOperator::isDone);
+    }
+
+    @Override
+    public Map<String, Long> effects() {
+        Map<String, Long> effects = new TreeMap<>();
+        operators.forEach(
+                operator -> operator.effects().forEach((what, count) -> effects.merge(what, count, Long::sum)));
+        return effects;
+    }
+
+    @Override
+    public boolean setUp(PeerId peer, MemberSetup setup) {
+        return first.setUp(peer, setup);
+    }
+
+    @Override
+    public void transferLeadership(PeerId to) {
+        List<PeerId> peers = first.peers();
+        PeerId next = peers.get((peers.indexOf(to) + 1) % peers.size());
+        for (SimulatedCluster<?> group : groups) {
+            group.leader().ifPresent(leader -> {
+                var unused = group.transferLeadership(leader, leader.equals(to) ? next : to);
+            });
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> close(PeerId peer) {
+        return CompletableFuture.allOf(groups.stream()
+                .map(group -> group.call(peer, replica -> {
+                    replica.close();
+                    return CompletableFuture.completedFuture(true);
+                }))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+}
