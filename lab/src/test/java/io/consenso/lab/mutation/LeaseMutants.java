@@ -40,7 +40,7 @@ final class LeaseMutants {
                         "raft/Leader",
                         "if (!guard.mayCommit()) {",
                         "if (false) {",
-                        "aNewLeaderCommitsWhenTheLastEntryOfItsPredecessorIsOld"),
+                        "noOtherLeaderCommitsUntilTheLastMomentOfTheLease"),
                 mutant(
                         "restart-makes-entries-old",
                         "After a restart, the age of entries is unknown.",
