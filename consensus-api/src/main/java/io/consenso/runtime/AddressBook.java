@@ -66,7 +66,7 @@ final class AddressBook {
     }
 
     /**
-     * Tries the addresses of a requested change, too, until the returned action is run once. Throws {@link
+     * Tries the addresses of these members, too, for example for a requested change, until the returned action is run once. Throws {@link
      * IllegalArgumentException} if one of them is invalid.
      */
     synchronized Runnable offer(Membership requested) {

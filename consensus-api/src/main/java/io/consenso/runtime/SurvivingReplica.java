@@ -255,15 +255,18 @@ public final class SurvivingReplica {
 
     /** Asks the other members whether they run. Returns why the group must not be continued alone. */
     private Optional<String> ask(Stored stored, Answers answers) {
-        Set<PeerId> others = new TreeSet<>();
-        for (Membership members : stored.memberships()) {
-            others.addAll(members.members().keySet());
-            members.members().forEach((peer, member) -> {
-                if (!member.address().isEmpty()) {
-                    node.transport().connect(peer, member.address());
-                }
-            });
+        List<Runnable> offers = new ArrayList<>();
+        try {
+            stored.memberships().forEach(members -> offers.add(node.addresses().offer(members)));
+            return askAtAllAddresses(stored, answers);
+        } finally {
+            offers.forEach(Runnable::run);
         }
+    }
+
+    private Optional<String> askAtAllAddresses(Stored stored, Answers answers) {
+        Set<PeerId> others = new TreeSet<>();
+        stored.memberships().forEach(members -> others.addAll(members.members().keySet()));
         others.remove(node.self());
         Set<PeerId> unknown = new TreeSet<>(others);
         unknown.removeAll(node.transport().peers());

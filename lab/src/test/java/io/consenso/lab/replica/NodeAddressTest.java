@@ -13,6 +13,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.SurvivingReplica;
 import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
@@ -133,6 +134,33 @@ class NodeAddressTest extends EngineTest {
                 .singleElement()
                 .asString()
                 .contains("group one", "c2");
+    }
+
+    @Test
+    void aSurvivorFindsTheMajorityAtTheConfiguredAddresses() {
+        startFounders("one");
+        change("one", A, now -> now.withVoter(A, "a1").withVoter(B, "b1").withVoter(C, "c1"));
+        await(simulation.node(C).call(() -> replica("one", C).checkpoint()));
+        for (PeerId peer : List.of(A, B)) {
+            boot(peer, Map.of(A, "a2", B, "b2", C, "c1"));
+            start("one", peer);
+        }
+        simulation.node(C).kill();
+        simulation.run(Duration.ofSeconds(1));
+        // The others do not know the new address of c, so c must reach them.
+        boot(C, Map.of(A, "a2", B, "b2", C, "c2"));
+        SurvivingReplica survivor = new SurvivingReplica(Objects.requireNonNull(nodes.get(C)), "one", engine());
+        CompletableFuture<SurvivingReplica.Report> report = simulation.node(C).call(() -> {
+            try {
+                return CompletableFuture.completedFuture(survivor.check());
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        });
+        await(report);
+        assertThat(report.join().refusal())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("the group is not lost"));
+        assertThat(transport(C).tried(A)).containsExactly("a2");
     }
 
     @Test
