@@ -9,6 +9,10 @@ import java.util.Set;
 
 /** Decides whether the README promises that the group serves. */
 final class Availability {
+    /** The messages that carry entries to a voter, and those that answer them. */
+    private static final Set<String> OF_ENTRIES =
+            Set.of("Append", "AppendAccepted", "AppendRejected", "Accept", "Accepted");
+
     private final Group group;
     private final Case explored;
 
@@ -22,15 +26,36 @@ final class Availability {
      * set of voters that may decide. Only voters that have kept their disks count.
      */
     boolean isPromised(List<Condition> holding) {
-        Nodes working = explored.subject()
-                .script()
-                .nodes()
-                .without(Injector.hit(holding, Condition.Kind.DOWN))
-                .without(Injector.hit(holding, Condition.Kind.HANG));
-        List<Membership> inPlay = group.history().events().inPlay();
-        return working.subsets().stream()
-                .filter(nodes -> isConnected(nodes, holding))
-                .anyMatch(nodes -> inPlay.stream().allMatch(members -> decides(nodes, members)));
+        Nodes running = explored.subject().script().nodes().without(Injector.hit(holding, Condition.Kind.DOWN));
+        Nodes writing = running.without(Injector.hit(holding, Condition.Kind.HANG));
+        return writing.subsets().stream().anyMatch(nodes -> isConnected(nodes, holding) && decides(nodes))
+                && group.leader()
+                        .filter(leader -> writing.contains(leader) && staysInVain(leader, running, writing, holding))
+                        .isEmpty();
+    }
+
+    /** A leader stays while a quorum answers its heartbeats, even if no quorum stores its entries (docs/limits.md). */
+    private boolean staysInVain(PeerId leader, Nodes running, Nodes writing, List<Condition> holding) {
+        List<Condition> ofHeartbeats = holding.stream()
+                .filter(condition ->
+                        condition.message().isEmpty() || condition.message().startsWith("Heartbeat"))
+                .toList();
+        List<Condition> ofEntries = holding.stream()
+                .filter(condition -> condition.message().isEmpty() || OF_ENTRIES.contains(condition.message()))
+                .toList();
+        Nodes storing = reachedBy(leader, writing, ofEntries);
+        // An acknowledgement of an entry counts as an answer, too.
+        return decides(storing.with(reachedBy(leader, running, ofHeartbeats))) && !decides(storing);
+    }
+
+    private static Nodes reachedBy(PeerId leader, Nodes nodes, List<Condition> holding) {
+        return nodes.each().stream()
+                .filter(node -> isConnected(node.with(Nodes.of(leader)), holding))
+                .reduce(Nodes.NONE, Nodes::with);
+    }
+
+    private boolean decides(Nodes nodes) {
+        return group.history().events().inPlay().stream().allMatch(members -> decides(nodes, members));
     }
 
     /** Returns the replicas that must serve when everything is repaired. */

@@ -131,6 +131,16 @@ class ExploreTest {
     }
 
     @Test
+    void aLeaderThatOnlyHearsAQuorumNeedNotServe() {
+        Subject subject = new Subject(Script.named("shrink-5-3"), Protocol.PAXOS, false);
+        for (String faults : List.of("hang:n2@0- cut:n1/n3,n4@0-", "lose:Accept:n1/n2,n3,n4@0-")) {
+            assertThat(Run.of(Case.parse(subject, 0, faults)).violation())
+                    .as(faults)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void wrongOptionsAreRefused() {
         for (String option :
                 List.of("--script=x", "--engine=x", "--leases=x", "--family=x", "--cases=0", "--case=down:n9@0-")) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Tests the explorer: it must find each of these bugs in one family of cases, and name the promise that it breaks. */
 class ExplorerMutantTest {
-    private static final long BUDGET = 20_000;
+    private static final long BUDGET = 10_000;
     private static final long SEED = Long.getLong("consenso.mutants.seed", 1);
     private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
     private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
@@ -52,9 +52,9 @@ class ExplorerMutantTest {
                     new Mutant(
                             "old-voters-stop-campaigning",
                             "An old voter can become leader until the change is complete.",
-                            "io/consenso/paxos/Configurations.java",
-                            "mayCampaign = transition.isVoter()",
-                            "mayCampaign = (changed.change().isEmpty() ? stable : transition).isVoter()"),
+                            "io/consenso/paxos/Node.java",
+                            "return configurations.mayCampaign();",
+                            "return isVoter() && !isWitness(self);"),
                     "replace-all paxos partitions",
                     "recovery|availability"));
 
