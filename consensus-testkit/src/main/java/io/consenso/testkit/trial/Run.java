@@ -346,6 +346,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      */
     private PeerId crashLeader() {
         for (int attempt = 1; ; attempt++) {
+            if (trial.hasWitness()) {
+                // After a restart or an election, a replica is late until the leader has found the end of its log.
+                awaitAllMembers();
+                groups.forEach(GroupChecks::serves);
+                verdict.pass(first.timeouts(attempt));
+            }
             PeerId leader = awaitLeaderOfAll();
             first.require(
                     verdict.passUntil(() -> !isWitnessAheadWithout(leader), first.timeToCatchUp()),
