@@ -632,7 +632,7 @@ final class MembershipMutants {
                         "invalid-address-logged",
                         "A change with an invalid address is refused.",
                         "runtime/MembershipRequests",
-                        "formation.connect(request.requested);",
+                        "request.withdrawAddresses = parts.node().addresses().offer(request.requested);",
                         "",
                         "ReplicaMembershipFaultTest#anInvalidAddressIsRefusedAndStopsNoReplica"),
                 mutant(
