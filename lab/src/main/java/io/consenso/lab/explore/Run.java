@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one case: the script under its faults, some time under the last faults, and the recovery without faults. */
 final class Run {
@@ -46,7 +47,7 @@ final class Run {
     private final Operator operator;
     private final Phases phases;
     private final Availability availability;
-    private final Consumer<Condition> messages;
+    private final @Nullable Consumer<Condition> messages;
     private Optional<Violation> violation = Optional.empty();
     private boolean isCounting;
 
@@ -57,24 +58,22 @@ final class Run {
      */
     record Outcome(Optional<Violation> violation, List<String> phases) {}
 
-    private static final Consumer<Condition> IGNORED = message -> {};
-
     static Outcome of(Case explored) {
-        return of(explored, Trace.hashOnly(), IGNORED);
+        return traced(explored, Trace.hashOnly());
     }
 
     static Outcome traced(Case explored, Trace trace) {
-        return of(explored, trace, IGNORED);
+        return of(explored, trace, null);
     }
 
     /** Also reports each message between two replicas, as the condition that loses it. */
-    static Outcome of(Case explored, Trace trace, Consumer<Condition> messages) {
+    static Outcome of(Case explored, Trace trace, @Nullable Consumer<Condition> messages) {
         try (Simulation simulation = new Simulation(explored.seed(), trace)) {
             return new Run(explored, simulation, messages).run();
         }
     }
 
-    private Run(Case explored, Simulation simulation, Consumer<Condition> messages) {
+    private Run(Case explored, Simulation simulation, @Nullable Consumer<Condition> messages) {
         this.explored = explored;
         this.simulation = simulation;
         this.messages = messages;
@@ -226,7 +225,7 @@ final class Run {
         if (frame.get(0) != ENGINE && frame.get(0) != FORWARD) {
             group.history().events().once("first " + Injector.kindOf(labels, frame));
         }
-        if (!messages.equals(IGNORED)) {
+        if (messages != null) {
             messages.accept(
                     Condition.of(Condition.Kind.LOSE, Nodes.of(from), Nodes.of(to), Injector.kindOf(labels, frame)));
         }
