@@ -49,8 +49,8 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * Called when a new {@linkplain GroupIdentity history} begins, after a backup was restored or a lost majority was
      * recovered. Acknowledged commands may be missing, so numbers that the state machine gives out, such as order numbers
      * or fencing tokens, may already be in use. It can skip them here. Every replica calls this method at the same position,
-     * before the first command of the new history, if the group can have version 3 of the library. It must be
-     * deterministic. A {@code RuntimeException} is logged.
+     * before the first command of the new history. A group that is held below version 3 of the library gets the call when
+     * its version rises. It must be deterministic. A {@code RuntimeException} is logged.
      *
      * @param timeMillis the wall clock of the leader, equal on all replicas
      */

@@ -30,6 +30,9 @@ final class Routes {
     /** How long the members get to answer before another history counts as their replacement. */
     private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** These take about 0.3 s. */
+    private static final int SEARCHES_FOR_LEADER = 4;
+
     private final Transport transport;
     private final String group;
     private final Backoff search = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
@@ -46,6 +49,7 @@ final class Routes {
     private final UsedHistory history = new UsedHistory();
     private OptionalLong replacedSinceNanos = OptionalLong.empty();
     private Optional<PeerId> leader = Optional.empty();
+    private long searches;
     private long epoch;
     private long lastId;
 
@@ -75,7 +79,12 @@ final class Routes {
     /** Returns the leader, or another replica with a state machine. */
     Optional<PeerId> any() {
         return leader.or(() -> find(location -> location.getReady() && location.getHasState()))
-                .or(() -> find(Location::getHasState));
+                .or(() -> mayUseAnyReplica() ? find(Location::getHasState) : Optional.empty());
+    }
+
+    /** A replica without a leader may be left from an earlier history, so a new client first looks for a leader. */
+    private boolean mayUseAnyReplica() {
+        return history.get().isPresent() || searches > SEARCHES_FOR_LEADER;
     }
 
     private Optional<PeerId> find(Predicate<Location> condition) {
@@ -94,6 +103,7 @@ final class Routes {
     /** Asks all peers who leads, unless they were asked a moment ago. */
     void search(long nowNanos) {
         if (search.tryNow(nowNanos)) {
+            searches++;
             for (PeerId peer : new TreeSet<>(transport.peers())) {
                 send(peer, ClientRequest.newBuilder().setId(nextId()).setLocate(true));
             }
@@ -173,12 +183,13 @@ final class Routes {
         return isDue ? failure : Optional.empty();
     }
 
-    /** Returns a failure if there is no leader, and another history answers in place of a member, or of all of them. */
+    /** Returns a failure if there is no leader, and another history leads in place of a member, or of all of them. */
     private Optional<ConsensusException> replaced() {
         if (leader.isPresent()) {
             return Optional.empty();
         }
         return foreign.values().stream()
+                .filter(other -> other.getLocation().getLeads() && !history.follows(other))
                 .filter(other -> answers.values().stream()
                         .filter(Location::getHasState)
                         .allMatch(

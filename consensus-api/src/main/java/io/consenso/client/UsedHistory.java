@@ -34,6 +34,14 @@ final class UsedHistory {
         return used.isPresent() && used.get().groupId() != 0;
     }
 
+    /** Returns whether the sender of a reply is left from the first history of the group, and the client uses a later one. */
+    boolean follows(ClientReply reply) {
+        GroupIdentity sender = IdentityCodec.decode(reply.getIdentity());
+        return sender.historyId() == 0
+                && used.filter(own -> own.historyId() != 0 && own.groupId() == sender.groupId())
+                        .isPresent();
+    }
+
     /** Compares the sender of a reply with the history. Takes its identity if that is the first or a more complete one. */
     Relation meet(ClientReply reply) {
         if (!reply.hasIdentity()) {

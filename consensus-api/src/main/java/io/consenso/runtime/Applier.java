@@ -106,7 +106,9 @@ final class Applier {
             batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), entry.index()));
             wake.run();
         }
-        long timeMillis = sessions.advanceTo(batch.timeMillis(), expired -> expire(expired, entry));
+        // An upgrade must not end sessions, so only commands advance the log time.
+        long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
+        long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
         // Primary order: an update is valid only for the state that it was computed on.
         boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;
         int ordinal = 0;

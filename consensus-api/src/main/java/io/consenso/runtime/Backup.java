@@ -87,7 +87,7 @@ public record Backup(long index, long length, int checksum) {
         Backup backup = read(in);
         Bytes marker =
                 Bytes.wrap(RuntimeState.newBuilder().setRestored(true).build().toByteArray());
-        storage.reuseGroup(group, marker);
+        storage.reuseGroup(group, () -> marker);
         SnapshotStore snapshots = storage.snapshots(group);
         if (!storage.log(group).hardState().orElse(marker).equals(marker)
                 || snapshots.latest().isPresent()) {

@@ -52,6 +52,7 @@ final class GroupFormation {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
+    private final GroupIdInquiry inquiry;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
 
@@ -113,6 +114,7 @@ final class GroupFormation {
         this.beforeReplaced = beforeReplaced;
         this.onReplaced = onReplaced;
         addresses = new MemberAddresses(parts);
+        inquiry = new GroupIdInquiry(parts);
         stored.group().ifPresent(parts.identity()::joined);
         joinIfConfirmed();
     }
@@ -345,6 +347,11 @@ final class GroupFormation {
                 isComplete = false;
             }
             sendHelloOnce(from);
+        } else if (setup.isWitness()
+                && envelope.kind() == Envelope.Kind.ENGINE
+                && isMember()
+                && inquiry.isDue(envelope.version())) {
+            sendHello(from);
         }
         long storageId = envelope.storageId();
         return switch (envelope.kind()) {
@@ -433,13 +440,6 @@ final class GroupFormation {
                         + StoredState.describe(introduction.getGroup()) + ", but this replica was started with "
                         + setup.engine().name() + " and other voters or settings; all members must have the same");
             }
-            if (introduction
-                    .getGroup()
-                    .getVotersList()
-                    .equals(List.of(parts.self().value()))) {
-                throw new IllegalStateException(
-                        parts.self() + " formed this group alone. A replica with a new storage needs another name");
-            }
             parts.identity().learn(introduction.getGroupId());
             join(introduction.getGroup(), true);
         }
@@ -461,6 +461,9 @@ final class GroupFormation {
         confirmed.add(from);
         if (introduction.getMember() && !isOther(from, storageId)) {
             confirmedByMembers.add(from);
+            if (setup.isWitness() && isMember() && stored.isListed(from)) {
+                parts.identity().learn(introduction.getGroupId());
+            }
         }
         joinIfConfirmed();
     }
@@ -549,6 +552,11 @@ final class GroupFormation {
             stored.addReplaced(lostId);
         } else if (!stored.hasReplaced(lostId) && !isMember()) {
             logLostStorage();
+            return;
+        } else if (!stored.hasReplaced(lostId)
+                && sender.groupId() == 0
+                && parts.identity().groupId() != 0) {
+            // The sender lacks the id, so it may be of another group. It refuses this replica in any case.
             return;
         } else if (!stored.hasReplaced(lostId)) {
             throw new IllegalStateException("peer " + from + " knows another storage of " + parts.self() + ": "

@@ -8,6 +8,7 @@ import io.consenso.runtime.proto.Identity;
 
 /** Converts the identity of a group for entries, snapshots and the frames of clients. */
 @Internal
+@SuppressWarnings("exports") // only the client of this module uses it
 public final class IdentityCodec {
     private IdentityCodec() {}
 

@@ -746,8 +746,11 @@ public final class Replica implements AutoCloseable {
             node.acquire(group);
             Replica replica;
             try {
-                long storageIdIfRemoved = node.host().random().nextLong() | 1;
-                node.storage().reuseGroup(group, StoredState.emptyWithId(storageIdIfRemoved));
+                node.storage()
+                        .reuseGroup(
+                                group,
+                                () -> StoredState.emptyWithId(
+                                        node.host().random().nextLong() | 1));
                 Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
                 replica = new Replica(parts(node), new GroupSetup<>(founders, protocol, replication));
             } catch (Throwable t) {

@@ -93,6 +93,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private boolean ended;
     private long timerAtNanos = Long.MAX_VALUE;
     private long handedToApply;
+    private boolean awaitsIdentity;
 
     /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
     private long inheritedTo;
@@ -429,9 +430,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
             taken.clear();
             lag.report(engine, now);
+            awaitsIdentity = false;
             if (mayPropose() && !log.tail().isFullWith(0)) {
-                proposeVersionAndIdentity();
-                if (!awaitsIdentity()) {
+                awaitsIdentity = !proposeVersionAndIdentity();
+                if (!awaitsIdentity) {
                     ordering.propose(engine, progress.commitIndex());
                 }
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
@@ -454,9 +456,16 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
     }
 
-    /** Logs a higher version that all members support, and a new identity. A change of the members goes first, if it may. */
-    private void proposeVersionAndIdentity() {
-        if (knowsVersion() && (changes.isIdle() || identity.isUrgent(apply.identity()))) {
+    /**
+     * Logs a higher version that all members support, and a new identity. Returns false if commands must wait, because this
+     * leader cannot tell yet whether it can log the beginning of a history.
+     */
+    private boolean proposeVersionAndIdentity() {
+        boolean isUrgent = identity.isUrgent(apply.identity());
+        if (!knowsVersion()) {
+            return !isUrgent;
+        }
+        if (changes.isIdle() || isUrgent) {
             Optional<Version> raised = versions.next(apply.version(), progress.membership());
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
@@ -465,11 +474,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 ordering.propose(engine, EntryCodec.encode(setup.replication().style(), version, logged, time));
             }
         }
-    }
-
-    /** Returns whether commands wait until this leader can log the beginning of a history. */
-    private boolean awaitsIdentity() {
-        return progress.role() == Role.LEADER && identity.isUrgent(apply.identity());
+        return true;
     }
 
     /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
@@ -650,7 +655,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void armTimer(long wakeIfIdleAt, long now) {
         boolean isSteady =
-                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity();
+                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity;
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt =
                 Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock), changesAt));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The log and the snapshots of all groups of a process. */
 public interface Storage extends Closeable {
@@ -84,7 +85,7 @@ public interface Storage extends Closeable {
      *
      * @throws IOException if it is unknown whether the group is created
      */
-    default void reuseGroup(String group, Bytes hardState) throws IOException {}
+    default void reuseGroup(String group, Supplier<Bytes> hardState) throws IOException {}
 
     /** Releases files and locks. Calling it again has no effect. */
     @Override

@@ -198,14 +198,14 @@ public abstract class StorageContract extends StorageFixture {
     @Test
     void createsARemovedGroupAgainWithOnlyItsNewHardState() throws IOException {
         storage().write(List.of(new GroupBatch("g", put(entry(1, 1, "old"))), new GroupBatch("g", hardState("old"))));
-        storage().reuseGroup("g", Bytes.ofUtf8("ignored"));
-        storage().reuseGroup("never there", Bytes.ofUtf8("ignored"));
+        storage().reuseGroup("g", () -> Bytes.ofUtf8("ignored"));
+        storage().reuseGroup("never there", () -> Bytes.ofUtf8("ignored"));
         assertThat(storage().log("g").hardState()).contains(Bytes.ofUtf8("old"));
         assertThat(storage().log("never there").hardState()).isEmpty();
         assumeTrue(reusesGroups());
         for (String state : List.of("second", "third")) {
             storage().removeGroup("g");
-            storage().reuseGroup("g", Bytes.ofUtf8(state));
+            storage().reuseGroup("g", () -> Bytes.ofUtf8(state));
             nowAndAfterReopen(s -> {
                 assertThat(s.log("g").hardState()).contains(Bytes.ofUtf8(state));
                 assertThat(s.log("g").lastIndex()).isZero();

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -361,7 +362,7 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
-    public void reuseGroup(String name, Bytes hardState) throws IOException {
+    public void reuseGroup(String name, Supplier<Bytes> hardState) throws IOException {
         if (groups.containsKey(name)) {
             return;
         }
@@ -370,7 +371,7 @@ public final class RocksStorage implements Storage {
             if (!groups.containsKey(name) && table.isRemoved(name)) {
                 refuseUnlessUsable();
                 Log.Batch first =
-                        new Log.Batch(Optional.of(hardState), OptionalLong.empty(), List.of(), Optional.empty());
+                        new Log.Batch(Optional.of(hardState.get()), OptionalLong.empty(), List.of(), Optional.empty());
                 create(name, GroupNames.encode(name), first);
             }
         } finally {

@@ -8,6 +8,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Forwards all calls to another storage. Subclasses override some of them. */
 public abstract class ForwardingStorage implements Storage {
@@ -49,7 +50,7 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
-    public void reuseGroup(String group, Bytes hardState) throws IOException {
+    public void reuseGroup(String group, Supplier<Bytes> hardState) throws IOException {
         storage.reuseGroup(group, hardState);
     }
 

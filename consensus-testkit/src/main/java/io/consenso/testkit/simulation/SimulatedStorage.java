@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The disk as one process has opened it. Writes do nothing once the process is dead. */
@@ -76,10 +77,12 @@ final class SimulatedStorage implements Storage {
     }
 
     @Override
-    public void reuseGroup(String group, Bytes hardState) {
+    public void reuseGroup(String group, Supplier<Bytes> hardState) {
         requireOpen();
         if (disk.isRemoved(group) && process.mayAct()) {
-            disk.reuse(group, new Log.Batch(Optional.of(hardState), OptionalLong.empty(), List.of(), Optional.empty()));
+            disk.reuse(
+                    group,
+                    new Log.Batch(Optional.of(hardState.get()), OptionalLong.empty(), List.of(), Optional.empty()));
         }
     }
 

@@ -44,7 +44,7 @@ final class IdentityMutants {
                         "command-before-the-history",
                         "The entry that begins a history precedes its commands.",
                         "ReplicaLoop",
-                        "if (!awaitsIdentity()) {",
+                        "if (!awaitsIdentity) {",
                         "if (true) {",
                         "GroupIdentityTest#noCommandOvertakesTheBeginningOfAHistory"),
                 mutant(
