@@ -43,6 +43,11 @@ final class MembershipProposer {
     private long targetAt;
     private boolean hasCaughtUp;
 
+    /** The last slot of the old voters in the current change, and since when the new ones are asked to vote. */
+    private long askedAfter;
+
+    private long askedAt;
+
     MembershipProposer(Node node, Learner learner, Promises promises, Leading leader) {
         this.node = node;
         this.learner = learner;
@@ -176,6 +181,10 @@ final class MembershipProposer {
         if (leader.nextSlot() <= last + 1 || !leader.mayProposeNext()) {
             return;
         }
+        if (askedAfter != last) {
+            askedAfter = last;
+            askedAt = node.now();
+        }
         if (isKnownToNewVoters(last)) {
             propose(MembershipChange.complete(node.membership(), leader.nextSlot()));
         } else if (isTicked && leader.isIdle()) {
@@ -202,6 +211,10 @@ final class MembershipProposer {
     }
 
     private boolean hasFailed(PeerId voter) {
+        if (node.now() - askedAt < node.electionTimeoutNanos()) {
+            // As a learner, it has had no proposal to vote for.
+            return false;
+        }
         return !leader.hasVoted(voter, node.electionTimeoutNanos());
     }
 
