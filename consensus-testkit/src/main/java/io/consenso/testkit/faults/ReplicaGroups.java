@@ -158,7 +158,7 @@ final class ReplicaGroups implements FaultTarget {
         if (operators.isEmpty()) {
             return false;
         }
-        return procedures == Procedures.ALL && random.nextInt(4) == 0
+        return (procedures == Procedures.ALL && random.nextInt(4) == 0)
                 ? operators.get(0).demote(peer)
                 : operators.get(0).remove(peer);
     }

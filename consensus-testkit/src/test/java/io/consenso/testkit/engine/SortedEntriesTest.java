@@ -18,7 +18,7 @@ class SortedEntriesTest {
         SortedEntries entries = new SortedEntries();
         TreeMap<Long, Entry> expected = new TreeMap<>();
         for (int epoch = 1; epoch <= 2_000; epoch++) {
-            long index = 1 + random.nextInt(12);
+            long index = 1L + random.nextInt(12);
             switch (random.nextInt(20)) {
                 case 0 -> {
                     entries.removeFrom(index);
