@@ -13,7 +13,7 @@ module io.consenso.transport.netty {
     requires io.netty.handler;
     requires transitive io.netty.transport;
     requires static io.netty.transport.classes.epoll;
-    requires java.naming;
+    requires static java.naming;
     requires org.slf4j;
 
     exports io.consenso.transport.netty;

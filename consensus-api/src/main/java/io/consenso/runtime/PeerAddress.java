@@ -59,6 +59,7 @@ final class PeerAddress {
 
     /** Returns whether the transport got the peer from a group, and not from the application. */
     boolean isLearned() {
+        readConfigured();
         return isLearned;
     }
 
@@ -96,6 +97,9 @@ final class PeerAddress {
         if (stored.isEmpty() || !main.equals(Optional.of(HIDDEN))) {
             setAlternatives(candidates());
             connect(address);
+        } else {
+            // This only checks the address.
+            transport.connect(self, address);
         }
         update();
     }
@@ -127,6 +131,7 @@ final class PeerAddress {
                 && !found.equals(connected)
                 && !found.equals(connectedAsReturned)
                 && !alternatives.contains(found.get())) {
+            isLearned = false;
             configured = found;
             main = found;
             connected = found;

@@ -125,6 +125,7 @@ final class Dialer {
             end();
             return;
         }
+        endAttemptIfMoved();
         long unusedNanosMax = UNUSED_PAUSES * endpoint.options().reconnectMax().toNanos();
         if (isInUse(channel) || !link.isSilent(silenceNanosMin) || link.isUnused(unusedNanosMax)) {
             return;
@@ -151,6 +152,22 @@ final class Dialer {
             startedNanos = System.nanoTime();
             pauseNanos = backoff.nextNanos();
             attempt();
+        }
+    }
+
+    /** Looks the name up during a slow attempt, and ends that attempt if the name has a new address. */
+    private void endAttemptIfMoved() {
+        Channel attempt = channel;
+        if (attempt == null || !attempt.isOpen() || hasBeenUp) {
+            return;
+        }
+        List<InetSocketAddress> found = answer;
+        if (found != null && !known.containsAll(found)) {
+            attempt.close();
+        } else if (found != null) {
+            answer = null;
+        } else if (!isLookingUp && System.nanoTime() - lookupStartedNanos > SystemResolver.KEEP_NANOS) {
+            lookUp();
         }
     }
 

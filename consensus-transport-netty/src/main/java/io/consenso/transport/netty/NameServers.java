@@ -113,6 +113,7 @@ record NameServers(Path file, int port) implements SystemResolver.Source {
         return found;
     }
 
+    @SuppressWarnings("BanJNDI") // the DNS provider returns records as text, and creates no objects from them
     private static List<InetAddress> ask(DirContext dns, String name, String fullName, String type)
             throws NamingException {
         Attribute records = dns.getAttributes(new CompositeName().add(fullName), new String[] {type})

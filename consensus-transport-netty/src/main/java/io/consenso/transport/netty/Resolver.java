@@ -16,8 +16,8 @@ import java.util.List;
 public interface Resolver {
     /**
      * Reads the hosts file and asks the name servers of {@code /etc/resolv.conf}, and keeps a result for half a second.
-     * So it sees a changed name although the JDK caches the old one. It also returns what the JDK knows about a name
-     * that is not in the hosts file. It changes no setting of the JVM.
+     * So it sees a changed name although the JDK caches the old one. It also returns what the JDK knows about the name.
+     * It changes no setting of the JVM.
      */
     Resolver SYSTEM = SystemResolver.create();
 

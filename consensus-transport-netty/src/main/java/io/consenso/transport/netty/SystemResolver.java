@@ -103,10 +103,7 @@ final class SystemResolver implements Resolver {
 
     private List<InetAddress> lookUp(String name) {
         List<InetAddress> listed = hosts.lookUp(name);
-        if (!listed.isEmpty()) {
-            return inOrderOfJdk(listed);
-        }
-        Set<InetAddress> all = new LinkedHashSet<>(inOrderOfJdk(nameServers.lookUp(name)));
+        Set<InetAddress> all = new LinkedHashSet<>(inOrderOfJdk(listed.isEmpty() ? nameServers.lookUp(name) : listed));
         all.addAll(jdk.lookUp(name));
         return List.copyOf(all);
     }

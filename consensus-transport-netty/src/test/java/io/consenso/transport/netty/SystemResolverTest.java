@@ -72,7 +72,6 @@ class SystemResolverTest {
     @Test
     void theHostsFileIsReadAgainAndComesFirst() throws IOException {
         server.names.put("b.test", List.of("127.0.0.9"));
-        ofJdk.put("b.test", "127.0.0.9");
         Files.writeString(hosts, "127.0.0.8 b.test\n");
         assertThat(resolveLater("b.test")).containsExactly("127.0.0.8");
         Files.writeString(hosts, """

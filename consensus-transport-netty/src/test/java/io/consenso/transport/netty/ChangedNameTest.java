@@ -1,0 +1,58 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.PeerId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests names whose first address does not lead to the peer. Asks no resolver of the system. */
+class ChangedNameTest {
+    private static final PeerId A = PeerId.of("a");
+    private static final PeerId B = PeerId.of("b");
+    private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final InetSocketAddress NAME = InetSocketAddress.createUnresolved("b.test", 7000);
+
+    /** The kernel accepts connections for a process that hangs, and so does a proxy without a target. */
+    @Test
+    void aChangedNameEndsAnAttemptAtAProcessThatHangs() throws IOException {
+        try (ServerSocket hanging = new ServerSocket(0, 5, ANY.getAddress());
+                NettyTransport b = NettyTransport.bind(B, Map.of(B, ANY))) {
+            AtomicReference<InetSocketAddress> target =
+                    new AtomicReference<>((InetSocketAddress) hanging.getLocalSocketAddress());
+            NettyOptions options = NettyOptions.builder(A, Map.of(A, ANY, B, NAME))
+                    .handshakeTimeout(Duration.ofHours(1))
+                    .resolver(name -> List.of(target.get()))
+                    .build();
+            try (NettyTransport a = NettyTransport.bind(options);
+                    Socket attempt = hanging.accept()) {
+                assertThat(attempt.isConnected()).isTrue();
+                target.set(b.localAddress());
+                Await.sure("connected at the new address", () -> a.isConnected(B));
+            }
+        }
+    }
+
+    /** With {@code hosts: dns files} in nsswitch.conf, the hosts file is only the last resort of the system. */
+    @Test
+    void theHostsFileDoesNotHideTheAnswerOfTheSystem(@TempDir Path directory) throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.8 b.test\n");
+        InetAddress ofSystem = HostsFile.address("b.test", "127.0.0.2").orElseThrow();
+        Resolver resolver =
+                new SystemResolver(new HostsFile(hosts), name -> List.of(), name -> List.of(ofSystem), () -> 0);
+        assertThat(resolver.resolve(NAME)).contains(new InetSocketAddress(ofSystem, NAME.getPort()));
+    }
+}
