@@ -39,7 +39,8 @@ final class DiskLag {
 
     /** Reports the lag, if there is one. Call it after the inputs of a run. */
     void report(Engine<?> engine, long nowNanos) {
-        isLagging = isLagging && diskMovedAt == lastMoveOfDisk(nowNanos);
+        // A write without a sync can begin and end at the same reading of the clock.
+        isLagging = isLagging && !log.isWritten() && diskMovedAt == lastMoveOfDisk(nowNanos);
         if (isLagging) {
             // After a pause of the process, the report of a completed write may still be on its way.
             lagNanos += Math.min(nowNanos - countedUntil, electionTimeoutNanos / 2);
