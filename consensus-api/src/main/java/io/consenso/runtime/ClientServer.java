@@ -133,7 +133,9 @@ final class ClientServer implements Transport.Receiver {
                 .setEpoch(progress.epoch())
                 .setNoSpace(loop.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
-                .setHasState(progress.role() != Role.WITNESS && loop.fault().isEmpty());
+                .setHasState(progress.role() != Role.WITNESS
+                        && loop.fault().isEmpty()
+                        && parts.identity().get().isPresent());
         for (PeerId member : progress.membership().members().keySet()) {
             parts.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));
         }

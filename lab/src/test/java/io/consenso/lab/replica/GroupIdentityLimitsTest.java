@@ -179,6 +179,23 @@ class GroupIdentityLimitsTest extends HistoryTest {
     }
 
     @Test
+    void aClientSendsNoQueriesToAReplicaThatIsNotAMember() {
+        options.libraryVersion(1);
+        form();
+        cluster.peers().forEach(cluster::crash);
+        cluster.loseDisk(N1);
+        others(N1).forEach(peer -> simulation.network().reset(peer, OLD));
+        simulation.network().reset(N1, OLD);
+        for (int i = 0; i < 100; i++) {
+            var unused = remotely(OLD, client -> client.query(Bytes.EMPTY));
+        }
+        run(2_000);
+        long before = simulation.network().sent();
+        run(1_000);
+        assertThat(simulation.network().sent() - before).isLessThan(300);
+    }
+
+    @Test
     void aClientFindsNewMembersThroughAWitness() {
         findNewMembersThroughAWitness();
     }
