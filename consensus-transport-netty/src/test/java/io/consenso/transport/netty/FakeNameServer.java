@@ -37,7 +37,7 @@ final class FakeNameServer implements AutoCloseable {
     /** The names in the queries for IPv4 addresses. */
     final List<String> asked = new CopyOnWriteArrayList<>();
 
-    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
+    private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
 
     FakeNameServer() throws IOException {
         Thread thread = new Thread(this::serve, "name-server");

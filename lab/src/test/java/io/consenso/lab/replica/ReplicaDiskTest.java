@@ -91,7 +91,7 @@ class ReplicaDiskTest extends ReplicaTest {
         runUntil(() -> cluster.leader().equals(Optional.of(preferred)));
         PeerId other = others(preferred).get(0);
         propose(other, "b");
-        node(preferred).disk().stall(Duration.ofSeconds(120));
+        node(preferred).disk().stall(Duration.ofMinutes(2));
 
         int delayed = 0;
         for (int i = 0; i < 200; i++) {
