@@ -9,8 +9,10 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,6 +25,9 @@ final class LeadershipTransfer {
 
     private final Replica.Parts parts;
     private final DiskSpace space;
+    /** The preferred leaders that have sent a frame since their last turn. */
+    private final Set<PeerId> untried = new HashSet<>();
+
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
     // Guarded by this.
@@ -94,6 +99,7 @@ final class LeadershipTransfer {
         }
         if (progress.role() != Role.LEADER) {
             preferenceAt = nowNanos + PREFERENCE_NANOS;
+            untried.clear();
         } else if (nowNanos - preferenceAt >= 0) {
             preferenceAt = nowNanos + PREFERENCE_NANOS;
             tryPreferred(engine);
@@ -101,11 +107,26 @@ final class LeadershipTransfer {
     }
 
     /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
+    /** Records a frame of a peer. If it is the preferred leader, it gets its turn also in a group that then sleeps. */
+    void heard(PeerId peer) {
+        List<PeerId> order = parts.options().preferredLeaders();
+        int place = order.indexOf(peer);
+        if (place >= 0 && !order.subList(0, place).contains(parts.self())) {
+            untried.add(peer);
+        }
+    }
+
+    /** Returns when {@link #start} must be called again for a preferred leader. */
+    long wakeAt() {
+        return untried.isEmpty() ? Long.MAX_VALUE : preferenceAt;
+    }
+
     private void tryPreferred(Engine<?> engine) {
         List<PeerId> order = parts.options().preferredLeaders();
         int better = order.contains(parts.self()) ? order.indexOf(parts.self()) : order.size();
         if (better > 0) {
             PeerId preferred = order.get(preferencesTried++ % better);
+            untried.remove(preferred);
             if (!space.isLow(preferred)) {
                 engine.transferLeadership(preferred);
             }

@@ -537,7 +537,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             log.tail().applied(apply.applied().index());
         }
         long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
-        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), checkAt), now);
+        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
     }
 
     private void sendNow(List<Ready.Send<M>> messages, long now) {
@@ -679,6 +679,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
             if (formation.accepts(from, envelope)) {
                 versions.heard(from, envelope.version());
+                transfer.heard(from);
                 dispatch(from, envelope);
             }
         } catch (MalformedFrameException e) {
