@@ -102,9 +102,7 @@ final class Applier {
             replication.requireSame(batch.style(), "entry " + entry.index());
         }
         if (batch.version().isPresent()) {
-            raise(batch.version().get(), entry.index());
-            batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), entry.index()));
-            wake.run();
+            applyVersionAndIdentity(batch, entry.index());
         }
         // An upgrade must not end sessions, so only commands advance the log time.
         long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
@@ -149,6 +147,24 @@ final class Applier {
         return identity;
     }
 
+    private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
+        // The id of a new group does not outdate an update that its primary has already computed.
+        if (!onlyNamesTheGroup(batch)) {
+            changedAt = atIndex;
+        }
+        raise(batch.version().orElseThrow(), atIndex);
+        batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
+        wake.run();
+    }
+
+    /** Returns whether an entry with a version calls no method of the state machine, and sets an identity. */
+    private boolean onlyNamesTheGroup(EntryCodec.Batch batch) {
+        return batch.version().orElseThrow().application() <= version.application()
+                && batch.identity()
+                        .filter(logged -> logged.historyId() == identity.historyId())
+                        .isPresent();
+    }
+
     private void identify(GroupIdentity logged, long timeMillis, long atIndex) {
         GroupIdentity before = identity;
         identity = new GroupIdentity(before.groupId() != 0 ? before.groupId() : logged.groupId(), logged.historyId());
@@ -169,7 +185,6 @@ final class Applier {
         VersionAgreement.requireSupported(to, supported);
         Version before = version;
         version = before.union(to);
-        changedAt = atIndex;
         if (version.library() > before.library()) {
             LOG.info(
                     "{}: the group has version {} of the library from entry {} on",
