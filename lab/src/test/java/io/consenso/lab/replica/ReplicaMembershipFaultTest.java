@@ -327,6 +327,8 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         propose(leader, "before");
         PeerId restarted = others(leader).get(0);
         PeerId removed = others(leader).get(1);
+        // An answer that is still on its way would count as a sign of life.
+        run(150);
         cluster.crash(restarted);
         CompletableFuture<Membership> changed = cluster.changeMembership(leader, now -> now.without(removed));
         run(3_000);
