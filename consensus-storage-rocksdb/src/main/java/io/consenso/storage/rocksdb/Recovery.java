@@ -2,12 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import io.consenso.spi.Entry;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,8 +22,6 @@ final class Recovery {
     private final Database database;
     private final LogTable table;
     private final SegmentReader reader = new SegmentReader(READ_BYTES);
-    private final ByteBuffer entryKey = ByteBuffer.allocateDirect(Keys.LENGTH);
-    private ByteBuffer value = ByteBuffer.allocateDirect(256 << 10);
 
     Recovery(Path directory, Identity identity, Database database, LogTable table) {
         this.directory = directory;
@@ -57,7 +52,7 @@ final class Recovery {
      */
     Found read(List<Segment> segments, long acknowledged) throws IOException {
         StorageRecord stored = storageRecord();
-        readDatabase();
+        new DatabaseReading(database, table).run();
         List<JournalRecord> records = records(segments, stored.from());
         check(records, stored, Math.max(acknowledged, stored.sequence()));
         LinkedHashSet<Segment> needed = new LinkedHashSet<>();
@@ -144,68 +139,5 @@ final class Recovery {
         long last = records.get(records.size() - 1).sequence();
         return records.stream()
                 .anyMatch(record -> record.incarnation() > identity.incarnation() && record.sequence() < last);
-    }
-
-    private void readDatabase() throws IOException {
-        List<Integer> groups = new ArrayList<>();
-        try (Cursor cursor = database.scan()) {
-            boolean present = cursor.seek(Keys.of(Keys.STORAGE, 1));
-            while (present && Keys.group(cursor.key()) == Keys.STORAGE) {
-                byte[] key = cursor.key();
-                ByteBuffer stored = Sealed.unseal(key, cursor.value(), "the name of group " + Keys.index(key));
-                byte[] name = new byte[stored.remaining()];
-                stored.get(name);
-                int number = (int) Keys.index(key);
-                table.setName(number, name);
-                if (!GroupNames.isRemoved(name)) {
-                    groups.add(number);
-                }
-                present = cursor.next();
-            }
-            for (int number : groups) {
-                readLog(cursor, table.log(number));
-            }
-        }
-    }
-
-    private void readLog(Cursor cursor, RocksLog log) throws IOException {
-        byte[] key = Keys.of(log.number(), 0);
-        if (!cursor.seek(key) || !Arrays.equals(cursor.key(), key)) {
-            throw new DamagedRecordException("the record of group '" + log.group() + "' is missing");
-        }
-        GroupRecord record = GroupRecord.decode(log.group(), key, cursor.value());
-        // Deleted entries may be visible again below the floor.
-        boolean present = cursor.seek(Keys.of(log.number(), record.floor().index() + 1));
-        EpochRuns entries = entries(cursor, present, log);
-        long last = Math.max(record.floor().index(), entries.last());
-        if (last != record.last() || entries.count() != record.count()) {
-            throw new DamagedRecordException("group '" + log.group() + "' has lost entries: expected " + record.count()
-                    + " up to index " + record.last() + ", found " + entries.count() + " up to index " + last);
-        }
-        log.load(record, entries);
-    }
-
-    private EpochRuns entries(Cursor cursor, boolean first, RocksLog log) throws IOException {
-        EpochRuns runs = EpochRuns.EMPTY;
-        for (boolean present = first; present; present = cursor.next()) {
-            cursor.key(entryKey);
-            if (entryKey.getInt(0) != log.number()) {
-                break;
-            }
-            long index = entryKey.getLong(Integer.BYTES);
-            Entry entry = EntryRecord.decodeWithoutPayload(log.group(), log.number(), index, value(cursor));
-            log.note(entry);
-            runs = runs.with(index, entry.epoch());
-        }
-        return runs;
-    }
-
-    private ByteBuffer value(Cursor cursor) {
-        int length = cursor.value(value.clear());
-        if (length > value.capacity()) {
-            value = ByteBuffer.allocateDirect(Integer.highestOneBit(length) << 1);
-            cursor.value(value.clear());
-        }
-        return value;
     }
 }

@@ -78,23 +78,21 @@ public final class RocksStorage implements Storage {
         this.directory = directory;
         this.options = options;
         this.resources = resources;
-        resources.add(DirectoryLock.acquire(directory));
         StorageOpening opening = new StorageOpening(directory, self, options);
-        Identity found = opening.identify();
-        mark = Mark.open(directory, found.storageId());
-        Database database = resources.add(opening.openDatabase(found));
-        table = new LogTable(database);
-        List<Segment> segments = SegmentPool.list(opening.journal());
-        Recovery.Found recovered = recover(new Recovery(directory, found, database, table), segments);
+        StorageOpening.Opened opened = opening.open(resources);
+        Identity found = opened.identity();
+        Recovery.Found recovered = opened.journal();
+        mark = opened.mark();
+        table = opened.table();
         identity = found.withIncarnation(Math.max(incarnationMin, recovered.nextIncarnation(found)));
         space = new FreeSpace(self + ": the disk of " + directory, DiskReserve.of(directory, options.freeBytesMin()));
         SegmentPool pool = resources.add(new SegmentPool(
                 opening.journal(),
                 options,
                 space,
-                new Checkpoint(database, table, found.storageId()),
+                new Checkpoint(opened.database(), table, found.storageId()),
                 "consenso-journal-" + self,
-                segments,
+                opened.segments(),
                 recovered.segments()));
         journal = resources.add(new Journal(pool, identity, options.fsync(), recovered));
         begin();
@@ -167,20 +165,11 @@ public final class RocksStorage implements Storage {
      * needs a migration, which cannot be undone.
      */
     public static RocksStorage openExisting(Path directory) throws IOException {
-        Identity found = Identity.read(directory)
-                .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
-        requireMigrated(directory, found);
+        Identity found = ClosedDirectory.identity(directory);
         return open(
                 directory,
                 found.self(),
                 RocksOptions.builder().cluster(found.clusterId()).build());
-    }
-
-    private static void requireMigrated(Path directory, Identity found) throws UnusableStorageException {
-        if (found.format() < Identity.FORMAT) {
-            throw new UnusableStorageException(
-                    directory, "it has format " + found.format() + "; start its node with this build to migrate it");
-        }
     }
 
     /**
@@ -188,46 +177,15 @@ public final class RocksStorage implements Storage {
      * damaged.
      */
     public static void requireClosed(Path directory) throws IOException {
-        if (!Files.exists(directory.resolve("STORAGE")) && !Files.exists(directory.resolve("MARK"))) {
-            throw new IOException(directory + " is not the directory of a node");
-        }
-        DirectoryLock.acquire(directory).close();
-        Optional<Identity> found;
-        try {
-            found = Identity.read(directory);
-        } catch (UnusableStorageException damaged) {
-            return;
-        }
-        if (found.isPresent()) {
-            requireMigrated(directory, found.get());
-        }
+        ClosedDirectory.require(directory);
     }
 
     /**
      * Moves all data of a closed storage to a new subdirectory and returns it. The next opening creates an empty
      * storage. After a crash in between, it is refused.
      */
-    @SuppressWarnings("try") // the lock is only held
     public static Path moveAside(Path directory) throws IOException {
-        try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
-            Path aside = Files.createDirectory(directory.resolve("damaged-" + System.currentTimeMillis()));
-            for (String name : List.of("STORAGE", "log", "snapshots", "MARK")) {
-                if (Files.exists(directory.resolve(name))) {
-                    Files.move(directory.resolve(name), aside.resolve(name));
-                }
-            }
-            return aside;
-        }
-    }
-
-    private Recovery.Found recover(Recovery recovery, List<Segment> segments) throws IOException {
-        try {
-            return recovery.read(segments, mark.sequence());
-        } catch (UnusableStorageException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new UnusableStorageException(directory, String.valueOf(e.getMessage()), e);
-        }
+        return ClosedDirectory.moveAside(directory);
     }
 
     /** Begins the new incarnation after all checks. It is written to the journal first. */

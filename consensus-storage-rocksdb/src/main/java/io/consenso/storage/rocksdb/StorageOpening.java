@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -36,11 +37,42 @@ final class StorageOpening {
         log = directory.resolve("log");
     }
 
+    /** What the directory contains, after all checks. */
+    record Opened(
+            Identity identity,
+            Mark mark,
+            Database database,
+            LogTable table,
+            List<Segment> segments,
+            Recovery.Found journal) {}
+
+    /** Locks the directory, and reads and checks its log. Adds what must be closed to the resources. */
+    Opened open(Resources resources) throws IOException {
+        resources.add(DirectoryLock.acquire(directory));
+        Identity found = identify();
+        Mark mark = Mark.open(directory, found.storageId());
+        Database database = resources.add(openDatabase(found));
+        LogTable table = new LogTable(database);
+        List<Segment> segments = SegmentPool.list(journal());
+        Recovery recovery = new Recovery(directory, found, database, table);
+        return new Opened(found, mark, database, table, segments, recover(recovery, segments, mark));
+    }
+
+    private Recovery.Found recover(Recovery recovery, List<Segment> segments, Mark mark) throws IOException {
+        try {
+            return recovery.read(segments, mark.sequence());
+        } catch (UnusableStorageException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new UnusableStorageException(directory, String.valueOf(e.getMessage()), e);
+        }
+    }
+
     /**
      * Reads and checks the directory's identity, or creates it. Migrates a directory of an older format. Call this with
      * the directory's lock held.
      */
-    Identity identify() throws IOException {
+    private Identity identify() throws IOException {
         Optional<Identity> found = Identity.read(directory);
         // A killed process may have left an identity file whose name is not durable.
         DurableFiles.syncDirectory(directory);
@@ -104,7 +136,7 @@ final class StorageOpening {
     }
 
     /** Opens the database, or creates it if the incarnation is 0. */
-    Database openDatabase(Identity identity) throws IOException {
+    private Database openDatabase(Identity identity) throws IOException {
         boolean isNew = identity.incarnation() == 0;
         Path rocks = log.resolve("rocksdb");
         if (!isNew && !Files.exists(rocks.resolve("CURRENT"))) {
