@@ -66,6 +66,21 @@ public interface Storage extends Closeable {
     }
 
     /**
+     * Sets the listener for groups that should replace their log with a new snapshot now: because space is short, or
+     * because of {@link #damage}. The storage calls it with the name of the group, on any thread, and again after some
+     * time while the need lasts. The listener must not block. By default, it is never called.
+     */
+    default void onSnapshotNeeded(Consumer<String> listener) {}
+
+    /**
+     * Returns the known damage to the data of a group. It ends when a new snapshot is committed, and the log is compacted
+     * up to the last damaged entry. Any thread; does not wait for the disk. By default, empty.
+     */
+    default Optional<Damage> damage(String group) {
+        return Optional.empty();
+    }
+
+    /**
      * Deletes the log and the snapshots of a group, durably, if there are any. Close the group's replica first.
      * Until {@link #reuseGroup}, {@link #log} and {@link #snapshots} throw {@link IllegalStateException} for this name.
      * Otherwise the other members would believe that a new replica in this storage still has the deleted data.
@@ -98,4 +113,14 @@ public interface Storage extends Closeable {
      * @param batch the change
      */
     record GroupBatch(String group, Log.Batch batch) {}
+
+    /**
+     * Damage that a snapshot can replace. The hard state, the floor, the last index and all entries after
+     * {@code lastEntry} are intact. Asking for other entries or their epochs may throw {@link java.io.UncheckedIOException}.
+     *
+     * @param cause says what is damaged, in one line
+     * @param isInSnapshot whether the newest snapshot cannot be read
+     * @param lastEntry the index of the last entry that cannot be read; 0 if the log is intact
+     */
+    record Damage(String cause, boolean isInSnapshot, long lastEntry) {}
 }
