@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,15 +23,14 @@ final class ClosedDirectory {
 
     private static void requireMigrated(Path directory, Identity found) throws UnusableStorageException {
         if (found.format() < Identity.FORMAT) {
-            throw new UnusableStorageException(
-                    directory, "it has format " + found.format() + "; start its node with this build to migrate it");
+            throw new UnusableStorageException(Kind.NEEDS_MIGRATION, directory, "it has format " + found.format());
         }
     }
 
     /** See {@link RocksStorage#requireClosed}. */
     static void require(Path directory) throws IOException {
         if (!Files.exists(directory.resolve("STORAGE")) && !Files.exists(directory.resolve("MARK"))) {
-            throw new IOException(directory + " is not the directory of a node");
+            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "it is not the directory of a node");
         }
         DirectoryLock.acquire(directory).close();
         Optional<Identity> found;

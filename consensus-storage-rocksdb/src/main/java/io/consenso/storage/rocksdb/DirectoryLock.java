@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,7 @@ final class DirectoryLock implements Closeable {
     static DirectoryLock acquire(Path directory) throws IOException {
         Path real = directory.toRealPath();
         if (!HELD.add(real)) {
-            throw new UnusableStorageException(directory, "it is already open in this process");
+            throw new UnusableStorageException(Kind.IN_USE, directory, "it is already open in this process");
         }
         FileChannel channel = null;
         boolean acquired = false;
@@ -44,7 +45,7 @@ final class DirectoryLock implements Closeable {
             channel = FileChannel.open(real.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             @Nullable FileLock lock = channel.tryLock();
             if (lock == null) {
-                throw new UnusableStorageException(directory, "another process has it open");
+                throw new UnusableStorageException(Kind.IN_USE, directory, "another process has it open");
             }
             // The file lock is not enough: the kernel releases it when any code of this process closes a descriptor of
             // the file.
@@ -53,7 +54,7 @@ final class DirectoryLock implements Closeable {
             return new DirectoryLock(real, channel, socket);
         } catch (OverlappingFileLockException e) {
             // Another copy of this class, from another class loader.
-            throw new UnusableStorageException(directory, "it is already open in this process", e);
+            throw new UnusableStorageException(Kind.IN_USE, directory, "it is already open in this process", e);
         } finally {
             if (!acquired) {
                 HELD.remove(real);

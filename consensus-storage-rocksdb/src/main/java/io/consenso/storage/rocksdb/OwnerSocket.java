@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -87,7 +88,9 @@ final class OwnerSocket implements Closeable {
                 }
                 if (!other.toString().endsWith(UNPUBLISHED) && isListening(other)) {
                     throw new UnusableStorageException(
-                            directory, "another process has it open and listens at " + other.getFileName());
+                            Kind.IN_USE,
+                            directory,
+                            "another process has it open and listens at " + other.getFileName());
                 }
                 Files.deleteIfExists(other);
             }

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.PeerId;
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.migration.Migration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,10 +62,8 @@ final class StorageOpening {
     private Recovery.Found recover(Recovery recovery, List<Segment> segments, Mark mark) throws IOException {
         try {
             return recovery.read(segments, mark.sequence());
-        } catch (UnusableStorageException e) {
-            throw e;
         } catch (IOException e) {
-            throw new UnusableStorageException(directory, String.valueOf(e.getMessage()), e);
+            throw UnusableStorageException.of(directory, e);
         }
     }
 
@@ -99,14 +98,16 @@ final class StorageOpening {
         try {
             migration.run(old.incarnation(), copy -> RocksStorage.create(copy, old, durable));
         } catch (IOException e) {
-            throw new UnusableStorageException(directory, String.valueOf(e.getMessage()), e);
+            throw UnusableStorageException.of(directory, e);
         }
     }
 
     private void check(String what, String expected, String found) throws UnusableStorageException {
         if (!expected.equals(found)) {
             throw new UnusableStorageException(
-                    directory, "expected that of " + what + " '" + expected + "', found that of '" + found + "'");
+                    Kind.WRONG_IDENTITY,
+                    directory,
+                    "expected that of " + what + " '" + expected + "', found that of '" + found + "'");
         }
     }
 
@@ -155,7 +156,8 @@ final class StorageOpening {
             }
             return database;
         } catch (RocksDBException e) {
-            throw new UnusableStorageException(directory, "RocksDB refuses its log: " + e.getMessage(), e);
+            throw new UnusableStorageException(
+                    Diagnosis.kind(e), directory, "RocksDB refuses its log: " + e.getMessage(), e);
         }
     }
 

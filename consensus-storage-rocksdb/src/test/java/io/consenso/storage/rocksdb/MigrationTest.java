@@ -140,7 +140,7 @@ final class MigrationTest {
 
     @Test
     void doesNotMigrateForATool() throws IOException {
-        assertRefused(() -> RocksStorage.openExisting(directory), "start its node with this build to migrate it");
+        assertRefused(() -> RocksStorage.openExisting(directory), "Start its node with this build to migrate it");
     }
 
     private void assertRefused(String reason) throws IOException {
