@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.spi.Host;
 import io.consenso.spi.Transport;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
 final class AddressBook {
     private final PeerId self;
     private final Transport transport;
+    private final SilentPeers silent = new SilentPeers();
 
     // Guarded by this.
     private final Map<PeerId, PeerAddress> peers = new HashMap<>();
@@ -99,13 +101,27 @@ final class AddressBook {
         }
     }
 
+    /** Reports a frame from the peer. */
+    void received(PeerId from) {
+        silent.heard(from);
+    }
+
+    /** Reports a frame to the peer. */
+    void sending(PeerId to, Host host) {
+        if (silent.isSilentAfterSending(to, host)) {
+            synchronized (this) {
+                peer(to).tryNext();
+            }
+        }
+    }
+
     /** Returns whether the peer is this process or has an address. */
     synchronized boolean knows(PeerId id) {
         return id.equals(self) || peer(id).isKnown();
     }
 
     private PeerAddress peer(PeerId id) {
-        return peers.computeIfAbsent(id, added -> new PeerAddress(self, added, transport));
+        return peers.computeIfAbsent(id, added -> new PeerAddress(self, added, transport, silent));
     }
 
     private static Map<PeerId, String> addressesIn(Membership members) {

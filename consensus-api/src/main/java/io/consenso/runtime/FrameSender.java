@@ -84,6 +84,7 @@ final class FrameSender {
     }
 
     private void send(PeerId to, Bytes prefix, Frame content) {
+        parts.node().addresses().sending(to, parts.host());
         parts.transport().send(parts.group(), to, Envelope.frame(prefix, content));
     }
 }

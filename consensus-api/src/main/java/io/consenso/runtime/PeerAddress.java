@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>The transport tries the configured address, those that running groups have stored, and those of requested changes.
  * A transport without alternatives has only the main address. That one stays while a group uses it, unless a group that
  * has stored it moves the peer. A group without a stored address uses the configured one, or else a reported one.
+ * While the peer does not answer, such a transport gets the other addresses in turn.
  */
 final class PeerAddress {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddress.class);
@@ -31,6 +32,7 @@ final class PeerAddress {
     private final PeerId self;
     private final PeerId peer;
     private final Transport transport;
+    private final SilentPeers silent;
 
     /** How many groups have stored each address, in the order of their arrival. The empty string means none. */
     private final Map<String, Integer> stored = new LinkedHashMap<>();
@@ -46,15 +48,21 @@ final class PeerAddress {
     private Optional<String> main = Optional.empty();
     private boolean isLearned;
 
+    /** The address that replaces the main one, because the peer did not answer there. */
+    private Optional<String> tried = Optional.empty();
+
+    private boolean triesAlternatives;
+
     // What the transport has.
     private Optional<String> connected = Optional.empty();
     private Optional<String> connectedAsReturned = Optional.empty();
     private List<String> alternatives = List.of();
 
-    PeerAddress(PeerId self, PeerId peer, Transport transport) {
+    PeerAddress(PeerId self, PeerId peer, Transport transport, SilentPeers silent) {
         this.self = self;
         this.peer = peer;
         this.transport = transport;
+        this.silent = silent;
     }
 
     /** Returns whether the transport got the peer from a group, and not from the application. */
@@ -82,6 +90,7 @@ final class PeerAddress {
         readConfigured();
         if (!address.isEmpty() && !successor.isEmpty() && main.equals(Optional.of(address))) {
             main = Optional.of(successor);
+            tried = address.equals(successor) ? tried : Optional.empty();
         }
         if (stored.compute(address, (key, count) -> count == null || count == 1 ? null : count - 1) == null) {
             invalid.remove(address);
@@ -121,6 +130,16 @@ final class PeerAddress {
         }
     }
 
+    /** Gives the transport the next address, because the peer does not answer. */
+    void tryNext() {
+        readConfigured();
+        List<String> all = candidates();
+        if (!all.isEmpty()) {
+            tried = Optional.of(all.get((connected.map(all::indexOf).orElse(-1) + 1) % all.size()));
+            update();
+        }
+    }
+
     /** Takes an address that this class has not set as the configured one. The application may set it at any time. */
     private void readConfigured() {
         Optional<String> found = transport.addressOf(peer);
@@ -134,6 +153,7 @@ final class PeerAddress {
             isLearned = false;
             configured = found;
             main = found;
+            tried = Optional.empty();
             connected = found;
             connectedAsReturned = found;
         }
@@ -187,17 +207,23 @@ final class PeerAddress {
         Optional<String> wanted = stored.isEmpty() && !requested.isEmpty()
                 ? Optional.of(requested.get(requested.size() - 1))
                 : main.filter(address -> !address.equals(HIDDEN));
+        tried = tried.filter(all::contains);
+        Optional<String> selected = tried.or(() -> wanted);
         try {
-            wanted.ifPresent(this::connect);
+            selected.ifPresent(this::connect);
         } catch (IllegalArgumentException e) {
-            refused(wanted.orElseThrow(), e);
+            refused(selected.orElseThrow(), e);
         }
-        setAlternatives(candidates());
+        List<String> valid = candidates();
+        setAlternatives(valid);
+        silent.watch(
+                peer, !triesAlternatives && valid.stream().anyMatch(other -> !connected.equals(Optional.of(other))));
     }
 
     /** Goes on without the address. The leader's transport has accepted it, so halting would stop the whole group. */
     private void refused(String address, IllegalArgumentException reason) {
         LOG.error("{}: cannot connect to {}", self, peer, reason);
+        tried = Optional.empty();
         if (invalid.add(address)) {
             main = connected;
             update();
@@ -246,7 +272,7 @@ final class PeerAddress {
         List<String> wanted = all.size() > 1 ? all : List.of();
         if (connected.isPresent() && !wanted.equals(alternatives)) {
             alternatives = wanted;
-            transport.setAlternatives(peer, wanted);
+            triesAlternatives = transport.setAlternatives(peer, wanted);
         }
     }
 }

@@ -252,6 +252,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
+        parts.node().addresses().received(from);
         input(frame.length(), () -> receive(from, frame));
     }
 

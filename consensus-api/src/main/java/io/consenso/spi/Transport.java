@@ -62,10 +62,14 @@ public interface Transport extends Closeable {
     /**
      * Sets further addresses at which a peer may be, in place of those of the last call. While there is no connection,
      * the transport tries them as well as the address of {@link #connect}, which may be among them. Never blocks and
-     * never throws. Ignores addresses that it cannot parse, and peers that are not in {@link #peers}. By default, it
-     * ignores all.
+     * never throws. Ignores addresses that it cannot parse, and peers that are not in {@link #peers}.
+     *
+     * @return whether this transport tries alternatives. By default, it does not. Then the node passes them to {@link
+     *     #connect} in turn, while the peer does not answer
      */
-    default void setAlternatives(PeerId peer, List<String> addresses) {}
+    default boolean setAlternatives(PeerId peer, List<String> addresses) {
+        return false;
+    }
 
     /**
      * Returns the address of a peer or of this process, if it is known. If the peer was last found at one of its

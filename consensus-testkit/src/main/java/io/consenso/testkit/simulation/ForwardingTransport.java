@@ -39,8 +39,8 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
-    public void setAlternatives(PeerId peer, List<String> addresses) {
-        transport.setAlternatives(peer, addresses);
+    public boolean setAlternatives(PeerId peer, List<String> addresses) {
+        return transport.setAlternatives(peer, addresses);
     }
 
     @Override

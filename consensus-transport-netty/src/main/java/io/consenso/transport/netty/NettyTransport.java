@@ -183,7 +183,7 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
-    public void setAlternatives(PeerId peer, List<String> addresses) {
+    public boolean setAlternatives(PeerId peer, List<String> addresses) {
         Route route = routes.get(peer);
         try {
             if (route != null) {
@@ -194,6 +194,7 @@ public final class NettyTransport implements Transport {
         } catch (RejectedExecutionException e) {
             // The transport is closed.
         }
+        return true;
     }
 
     @Override

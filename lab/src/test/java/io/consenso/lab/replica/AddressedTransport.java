@@ -71,10 +71,11 @@ final class AddressedTransport extends ForwardingTransport {
     }
 
     @Override
-    public void setAlternatives(PeerId peer, List<String> others) {
+    public boolean setAlternatives(PeerId peer, List<String> others) {
         if (hasAlternatives && addresses.containsKey(peer)) {
             alternatives.put(peer, others);
         }
+        return hasAlternatives;
     }
 
     @Override

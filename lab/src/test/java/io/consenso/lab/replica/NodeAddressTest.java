@@ -112,6 +112,41 @@ class NodeAddressTest extends EngineTest {
     }
 
     @Test
+    void aTransportWithOneAddressFindsAMemberThatMovedInOneGroup() {
+        hasAlternatives = false;
+        startFounders("one", "two");
+        change("one", A, now -> now.withVoter(C, "c2"));
+
+        // Only the others can open the connections.
+        boot(C, Map.of(A, "unreachable", B, "unreachable", C, "c2"));
+        start("one", C);
+        start("two", C);
+
+        awaitReady("one");
+        awaitReady("two");
+        for (int second = 0; second < 20; second++) {
+            simulation.run(Duration.ofSeconds(1));
+            assertThat(transport(A).tried(C)).containsExactly("c2");
+        }
+    }
+
+    @Test
+    void aTransportWithOneAddressReturnsToTheConfiguredOneAfterAnOutage() {
+        hasAlternatives = false;
+        startFounders("one", "two");
+        change("two", A, now -> now.withVoter(C, "typo"));
+        simulation.node(C).kill();
+        runUntil(() -> transport(A).tried(C).contains("typo"));
+
+        boot(C, Map.of(A, "unreachable", B, "unreachable", C, "c1"));
+        start("one", C);
+        start("two", C);
+
+        awaitReady("one");
+        awaitReady("two");
+    }
+
+    @Test
     void membersThatAllRestartAtNewAddressesMeetAndReportTheStoredOnes() {
         startFounders("one");
         change("one", A, now -> now.withVoter(A, "a1").withVoter(B, "b1").withVoter(C, "c1"));
