@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
+import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -27,9 +28,41 @@ public final class DurableFiles {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
             out.write(content);
-            out.getFD().sync();
+            sync(out.getFD(), temporary);
         }
         rename(temporary, file);
+    }
+
+    /** Makes the content of a file durable that is open under this name. An interrupt does not disturb it. */
+    public static void sync(FileDescriptor descriptor, Path file) throws IOException {
+        descriptor.sync();
+        flushDrive(file);
+    }
+
+    /**
+     * Completes a sync of this file, on a platform where that leaves the data in the cache of the drive. Uses a channel
+     * of its own, because an interrupt closes it.
+     */
+    static void flushDrive(Path file) throws IOException {
+        if (!Platform.current().flushesOnlyByForce()) {
+            return;
+        }
+        boolean isInterrupted = false;
+        try {
+            while (true) {
+                isInterrupted |= Thread.interrupted();
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                    return;
+                } catch (ClosedByInterruptException e) {
+                    isInterrupted = true;
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**
@@ -45,13 +78,17 @@ public final class DurableFiles {
      * that created it may have crashed before that.
      */
     public static void createDirectories(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
         if (!Files.isDirectory(directory)) {
-            Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
                 createDirectories(parent);
             }
             Files.createDirectories(directory);
             syncParent(directory);
+            return;
+        }
+        if (parent == null || !Files.isWritable(parent)) {
+            // No process of this user has created it. A read-only image cannot be synced at all.
             return;
         }
         try {
@@ -70,8 +107,11 @@ public final class DurableFiles {
         }
     }
 
-    /** Makes the names in the directory durable. */
+    /** Makes the names in the directory durable. Does nothing on Windows. */
     public static void syncDirectory(Path directory) throws IOException {
+        if (!Platform.current().syncsDirectories()) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             force(channel, directory);
         }

@@ -19,16 +19,18 @@ import java.nio.file.StandardOpenOption;
 final class SegmentFile implements Closeable {
     private final Path path;
     private final boolean fsync;
+    private final boolean forces;
     private FileChannel channel;
 
     SegmentFile(Path path, boolean fsync) throws IOException {
         this.path = path;
         this.fsync = fsync;
+        forces = fsync && Platform.current().flushesOnlyByForce();
         channel = open();
     }
 
     private FileChannel open() throws IOException {
-        if (!fsync) {
+        if (!fsync || forces) {
             return FileChannel.open(path, StandardOpenOption.WRITE);
         }
         try {
@@ -72,6 +74,9 @@ final class SegmentFile implements Closeable {
         long next = at;
         while (blocks.hasRemaining()) {
             next += channel.write(blocks, next);
+        }
+        if (forces) {
+            channel.force(false);
         }
     }
 

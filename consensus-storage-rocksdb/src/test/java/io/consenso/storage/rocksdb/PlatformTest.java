@@ -1,0 +1,120 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.spi.SnapshotStore;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the storage with the calls of other platforms. The flight recorder shows each force of a channel. */
+class PlatformTest {
+    private static final PeerId SELF = PeerId.of("a");
+    private static final int WRITES = 20;
+
+    private final Platform real = Platform.current();
+    private final Path directory;
+
+    PlatformTest(@TempDir Path directory) throws IOException {
+        this.directory = directory.toRealPath();
+    }
+
+    @AfterEach
+    void reset() {
+        Platform.use(real);
+    }
+
+    @Test
+    void theNameOfTheSystemSelectsThePlatform() {
+        assertThat(Platform.named("Linux")).isEqualTo(Platform.LINUX);
+        assertThat(Platform.named("FreeBSD")).isEqualTo(Platform.LINUX);
+        assertThat(Platform.named("Mac OS X")).isEqualTo(Platform.MAC_OS);
+        assertThat(Platform.named("Windows Server 2022")).isEqualTo(Platform.WINDOWS);
+    }
+
+    @Test
+    @Tag("process")
+    void onMacOsEachWriteAndEachFileIsForced() throws IOException {
+        List<Path> forced = forcedOn(Platform.MAC_OS);
+        assertThat(forced)
+                .filteredOn(path -> path.getParent().endsWith("journal"))
+                .hasSizeGreaterThanOrEqualTo(WRITES);
+        assertThat(forced).anyMatch(path -> path.endsWith("STORAGE.tmp"));
+        assertThat(forced).anyMatch(Files::isDirectory);
+    }
+
+    @Test
+    @Tag("process")
+    void onWindowsNoDirectoryIsSynced() throws IOException {
+        assertThat(forcedOn(Platform.WINDOWS)).noneMatch(Files::isDirectory);
+    }
+
+    @Test
+    void anInterruptNeitherFailsASyncNorClosesTheFile() throws IOException {
+        Platform.use(Platform.MAC_OS);
+        Path file = directory.resolve("file");
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            Thread.currentThread().interrupt();
+            try {
+                DurableFiles.sync(out.getFD(), file);
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+            out.write(1);
+        }
+    }
+
+    /** The classes of the JDK are in a read-only image whose directories cannot be synced. */
+    @Test
+    void aDirectoryBelowAReadOnlyParentIsAccepted() {
+        Path existing = Path.of(URI.create("jrt:/java.base/java/lang"));
+        assertThatCode(() -> DurableFiles.syncParent(existing)).isInstanceOf(Exception.class);
+        assertThatCode(() -> DurableFiles.createDirectories(existing)).doesNotThrowAnyException();
+    }
+
+    /** Creates a storage, writes entries and a snapshot, and reads them after a restart. */
+    private List<Path> forcedOn(Platform platform) throws IOException {
+        Platform.use(platform);
+        Path data = directory.resolve("data");
+        Path events = directory.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            fill(data);
+            try (RocksStorage storage = RocksStorage.open(data, SELF)) {
+                assertThat(storage.log(Writes.GROUP).lastIndex()).isEqualTo(10 * WRITES);
+                assertThat(storage.snapshots(Writes.GROUP).latest()).isPresent();
+            }
+            recording.dump(events);
+        }
+        return RecordingFile.readAllEvents(events).stream()
+                .map(event -> Path.of(event.getString("path")))
+                .toList();
+    }
+
+    private static void fill(Path data) throws IOException {
+        try (RocksStorage storage = RocksStorage.open(data, SELF)) {
+            Writes.append(storage, 1, 10 * WRITES + 1);
+            try (SnapshotStore.Writing snapshot =
+                    storage.snapshots(Writes.GROUP).create(new SnapshotMeta(1, 1, Membership.of(List.of(SELF))))) {
+                snapshot.out().write(1);
+                snapshot.commit();
+            }
+        }
+    }
+}
