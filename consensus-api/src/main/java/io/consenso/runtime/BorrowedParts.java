@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +43,7 @@ final class BorrowedParts {
 
     Host host = Host.system();
 
-    private record Users(Host host, LogLane log, Set<String> groups) {}
+    private record Users(Host host, LogLane log, Set<String> groups, Map<String, Replica> started) {}
 
     interface Start {
         Replica on(Node node) throws IOException;
@@ -53,7 +55,10 @@ final class BorrowedParts {
         Storage store = required(storage, "storage");
         Loan loan = new Loan(join(store, group), group);
         try {
-            return start.on(Node.borrowing(addresses(peer, carrier), store, host, loan.users.log(), loan::end));
+            Replica replica =
+                    start.on(Node.borrowing(addresses(peer, carrier), store, host, loan.users.log(), loan::end));
+            loan.users.started().put(group, replica);
+            return replica;
         } catch (Throwable t) {
             loan.end();
             throw t;
@@ -78,8 +83,11 @@ final class BorrowedParts {
             WeakReference<Users> known = USERS.get(store);
             Users users = known == null ? null : known.get();
             if (users == null || users.host() != host || users.groups().isEmpty()) {
-                users = new Users(host, new LogLane(store, host), new HashSet<>());
+                users = new Users(host, new LogLane(store, host), new HashSet<>(), new ConcurrentHashMap<>());
                 USERS.put(store, new WeakReference<>(users));
+                Map<String, Replica> started = users.started();
+                store.onSnapshotNeeded(
+                        name -> Optional.ofNullable(started.get(name)).ifPresent(Replica::snapshotNeeded));
             }
             if (!users.groups().add(group)) {
                 throw new IllegalStateException("the replica of group '" + group + "' is not closed");
@@ -103,6 +111,9 @@ final class BorrowedParts {
         void end() {
             boolean isLast;
             synchronized (USERS) {
+                if (!hasEnded) {
+                    users.started().remove(group);
+                }
                 isLast = !hasEnded
                         && users.groups().remove(group)
                         && users.groups().isEmpty();

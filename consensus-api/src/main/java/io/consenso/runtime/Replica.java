@@ -135,8 +135,9 @@ public final class Replica implements AutoCloseable {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, parts.self(), setup.founders(), parts.host().nanoTime());
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
-        SnapshotStore store = parts.storage().snapshots(parts.group());
-        Optional<SnapshotStore.Stored> newest = store.latest();
+        SnapshotStore store = new IntactSnapshots(parts.storage(), parts.group());
+        Optional<SnapshotStore.Stored> newest =
+                parts.storage().snapshots(parts.group()).latest();
         Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
         state.requireRestored(ofSnapshot, setup.founders());
         state.requireFormerVoters(parts, ofSnapshot, setup.founders());
@@ -469,6 +470,11 @@ public final class Replica implements AutoCloseable {
         CompletableFuture<Void> unused = loop.resign();
     }
 
+    /** Replaces the log by a snapshot, for {@link Storage#onSnapshotNeeded}. Does not block. */
+    void snapshotNeeded() {
+        loop.demand().storageAsks();
+    }
+
     static ConsensusException.Halted closedFault() {
         return new ConsensusException.Halted("this replica has stopped");
     }
@@ -552,7 +558,7 @@ public final class Replica implements AutoCloseable {
 
         @Override
         public boolean isSnapshotFetched() {
-            return snapshots.server().isFetched();
+            return !loop.demand().isUrgent() && snapshots.server().isFetched();
         }
 
         @Override

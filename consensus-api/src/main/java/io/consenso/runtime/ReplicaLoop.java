@@ -76,6 +76,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final DiskSpace space;
     private final DiskLag lag;
     private final StopNotices stops;
+    private final SnapshotDemand demand;
 
     private final Queue<Input> inbox = new ConcurrentLinkedQueue<>();
     private final List<Input> taken = new ArrayList<>();
@@ -140,6 +141,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         engine = new IdleEngine<>(progress);
         ordering = new Ordering(parts, requests, setup.replication().newEntryMaker(this::execute));
         forwarder = new Forwarder(parts, requests);
+        demand = new SnapshotDemand(parts.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
         space = new DiskSpace(parts, setup.engine());
         transfer = new LeadershipTransfer(parts, space);
         formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
@@ -205,6 +207,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     boolean isMember() {
         Membership members = progress.membership();
         return founders.isPresent() && log.stored().isListed() && !formation.isRemovedAfter(members);
+    }
+
+    SnapshotDemand demand() {
+        return demand;
     }
 
     long framesDropped() {
@@ -431,6 +437,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
             taken.clear();
             lag.report(engine, now);
+            demand.serveStorage(engine, handedToApply);
             awaitsIdentity = false;
             if (mayPropose() && !log.tail().isFullWith(0)) {
                 awaitsIdentity = !proposeVersionAndIdentity();

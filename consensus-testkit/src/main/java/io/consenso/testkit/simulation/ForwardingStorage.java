@@ -8,6 +8,8 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Forwards all calls to another storage. Subclasses override some of them. */
@@ -42,6 +44,16 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public boolean hasSpace() {
         return storage.hasSpace();
+    }
+
+    @Override
+    public void onSnapshotNeeded(Consumer<String> listener) {
+        storage.onSnapshotNeeded(listener);
+    }
+
+    @Override
+    public Optional<Damage> damage(String group) {
+        return storage.damage(group);
     }
 
     @Override
