@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Properties;
@@ -13,16 +14,21 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -35,6 +41,9 @@ import org.rocksdb.WriteOptions;
 final class Database implements AutoCloseable {
     private static final long MIB = 1L << 20;
 
+    /** Most entries are deleted soon. The later tables are compacted, the fewer entries are copied. */
+    private static final int TABLES_BEFORE_COMPACTION = 8;
+
     static {
         NativeLibrary.load();
     }
@@ -45,44 +54,121 @@ final class Database implements AutoCloseable {
     private final Shared leaving = lifecycle.readLock()::unlock;
 
     private final Deque<AutoCloseable> natives;
-    private final RocksDB db;
+    private final Path directory;
+    private final Options options;
     private final ReadOptions reads;
     private final ReadOptions scans;
     private final WriteOptions writes;
     private final FlushOptions flush;
+
+    /** Replaced with the write lock held. */
+    private RocksDB db;
+
+    /** Changed with the monitor held. */
+    private volatile Mode mode;
+
+    /** The options of the running {@link #compact}. Its own monitor keeps them open. */
+    private final List<CompactRangeOptions> compactions = new ArrayList<>(1);
+
+    private volatile boolean mayCompact = true;
     private boolean closed;
 
-    private Database(Deque<AutoCloseable> natives, RocksDB db) {
+    /** What the open instance of RocksDB does. */
+    private enum Mode {
+        /** It changes no file. The next write replaces it. */
+        READ_ONLY,
+
+        /** It compacts only on request. */
+        WRITING,
+
+        /** It compacts in the background. */
+        COMPACTING,
+
+        /** It serves reads, but a write has failed. The next write replaces it. */
+        FAILED
+    }
+
+    private Database(Deque<AutoCloseable> natives, Path directory, Options options, Mode mode) throws RocksDBException {
         this.natives = natives;
-        this.db = db;
+        this.directory = directory;
+        this.options = options;
+        this.mode = mode;
         reads = keep(natives, new ReadOptions());
         scans = keep(natives, new ReadOptions().setFillCache(false).setReadaheadSize(2 * MIB));
         writes = keep(natives, new WriteOptions().setDisableWAL(true));
         flush = keep(natives, new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true));
+        db = openInstance(mode);
     }
 
     /**
-     * Opens an existing database or creates a new one.
+     * Opens an existing database or creates a new one. On a full disk, an existing one is opened for reading until the
+     * first write.
      *
      * @param create true if the database must not exist yet, false if it must exist
      */
-    static Database open(Path directory, RocksOptions options, boolean create) throws RocksDBException {
+    static Database open(Path directory, RocksOptions options, boolean create) throws RocksDBException, IOException {
+        try {
+            return open(directory, options, create, Mode.WRITING);
+        } catch (RocksDBException e) {
+            if (create || Diagnosis.kind(e) != UnusableStorageException.Kind.FULL) {
+                throw e;
+            }
+            // A killed process may have left a manifest whose name is not durable.
+            DurableFiles.syncDirectory(directory);
+            return openReadOnly(directory, options);
+        }
+    }
+
+    /** Opens an existing database. Creates and changes no file, unless {@link #write} is called. */
+    static Database openReadOnly(Path directory, RocksOptions options) throws RocksDBException {
+        return open(directory, options, false, Mode.READ_ONLY);
+    }
+
+    private static Database open(Path directory, RocksOptions options, boolean create, Mode mode)
+            throws RocksDBException {
         Deque<AutoCloseable> natives = new ArrayDeque<>();
         try {
             LRUCache cache = keep(natives, new LRUCache(options.cacheBytes()));
             Options all = keep(natives, new Options(dbOptions(natives), tables(natives, cache)));
-            all.setCreateIfMissing(create).setErrorIfExists(create);
-            return new Database(natives, keep(natives, RocksDB.open(all, directory.toString())));
+            return new Database(
+                    natives, directory, all.setCreateIfMissing(create).setErrorIfExists(create), mode);
         } catch (Throwable t) {
             closeAll(natives);
             throw t;
         }
     }
 
+    private RocksDB openInstance(Mode wanted) throws RocksDBException {
+        return wanted == Mode.READ_ONLY
+                ? RocksDB.openReadOnly(options, directory.toString())
+                : RocksDB.open(options, directory.toString());
+    }
+
+    /** Opens another instance before it closes the current one. So reads continue, also if this fails. */
+    private void replace(Mode wanted) throws RocksDBException, IOException {
+        RocksDB other;
+        try (Shared ignored = enter()) {
+            options.setCreateIfMissing(false).setErrorIfExists(false);
+            other = openInstance(wanted);
+        }
+        cancelCompaction();
+        lifecycle.writeLock().lock();
+        try {
+            RocksDB unused = closed ? other : db;
+            db = closed ? db : other;
+            mode = wanted;
+            unused.close();
+        } finally {
+            lifecycle.writeLock().unlock();
+        }
+    }
+
     private static DBOptions dbOptions(Deque<AutoCloseable> natives) {
         Properties manifests = new Properties();
         // These options have no setter in Java. With them, each change creates a new manifest, which becomes valid with
-        // one rename. So a power failure cannot leave a damaged one.
+        // one rename. So a power failure cannot leave a damaged one. RocksDB calls 0 "only useful for testing", as the
+        // end of a scale that trades space for writes. Here a manifest lists few tables and changes about once for each
+        // file of the journal. With any other value, RocksDB would append to it.
         manifests.setProperty("max_manifest_file_size", "1");
         manifests.setProperty("max_manifest_space_amp_pct", "0");
         DBOptions db = keep(natives, DBOptions.getDBOptionsFromProps(manifests));
@@ -93,14 +179,17 @@ final class Database implements AutoCloseable {
         return db.setWalRecoveryMode(WALRecoveryMode.SkipAnyCorruptedRecords)
                 .setParanoidChecks(true)
                 .setMaxBackgroundJobs(2)
+                // Otherwise each new table and manifest takes megabytes that it never fills.
+                .setAllowFAllocate(false)
+                .setAvoidFlushDuringShutdown(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2);
     }
 
     private static ColumnFamilyOptions tables(Deque<AutoCloseable> natives, LRUCache cache) {
         return keep(natives, new ColumnFamilyOptions())
-                // Most entries are deleted soon. The later tables are compacted, the fewer entries are copied.
-                .setLevel0FileNumCompactionTrigger(8)
+                .setLevel0FileNumCompactionTrigger(TABLES_BEFORE_COMPACTION)
+                .setDisableAutoCompactions(true)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
@@ -115,14 +204,109 @@ final class Database implements AutoCloseable {
 
     /**
      * Applies the batch atomically, and returns when it is on disk. It is written directly to a new table, without the
-     * write-ahead log, because the journal has its content until then. After an exception, do not write again.
+     * write-ahead log, because the journal has its content until then. After an exception, it is unknown whether the
+     * batch is applied, and the next write opens RocksDB again.
      */
-    void write(WriteBatch batch) throws IOException {
-        try (Shared ignored = enter()) {
-            db.write(writes, batch);
-            db.flush(flush);
+    synchronized void write(WriteBatch batch) throws IOException {
+        try {
+            makeWritable();
+            Mode working = mode;
+            mode = Mode.FAILED;
+            try (Shared ignored = enter()) {
+                db.write(writes, batch);
+                db.flush(flush);
+            }
+            mode = working;
         } catch (RocksDBException e) {
             throw new IOException("writing to RocksDB failed: " + e.getMessage(), e);
+        }
+    }
+
+    private void makeWritable() throws RocksDBException, IOException {
+        if (mode == Mode.FAILED) {
+            replace(Mode.READ_ONLY);
+        }
+        if (mode == Mode.READ_ONLY) {
+            replace(Mode.WRITING);
+        }
+        if (mode == Mode.WRITING && mayCompact && levelZeroTables() + 1 >= TABLES_BEFORE_COMPACTION) {
+            try (Shared ignored = enter()) {
+                mode = Mode.FAILED;
+                db.enableAutoCompaction(List.of(db.getDefaultColumnFamily()));
+                mode = Mode.COMPACTING;
+            }
+        }
+    }
+
+    private int levelZeroTables() throws RocksDBException, IOException {
+        try (Shared ignored = enter()) {
+            return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+        }
+    }
+
+    /**
+     * Sets whether RocksDB may compact by itself, which can take as much space as all its tables. False ends running
+     * compactions, and needs no space.
+     */
+    void allowCompactions(boolean isAllowed) throws IOException {
+        mayCompact = isAllowed;
+        if (!isAllowed && mode != Mode.WRITING && mode != Mode.READ_ONLY) {
+            synchronized (this) {
+                try {
+                    if (mode == Mode.COMPACTING || mode == Mode.FAILED) {
+                        replace(Mode.READ_ONLY);
+                    }
+                } catch (RocksDBException e) {
+                    throw new IOException("stopping the compactions of RocksDB failed: " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    /** Rewrites all tables without the deleted keys. Needs space for the other keys. Call this after a write. */
+    void compact() throws IOException {
+        try (Shared ignored = enter();
+                CompactRangeOptions all = new CompactRangeOptions()) {
+            all.setAllowWriteStall(true).setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+            try {
+                synchronized (compactions) {
+                    compactions.add(all);
+                }
+                db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+            } finally {
+                synchronized (compactions) {
+                    compactions.clear();
+                }
+            }
+        } catch (RocksDBException e) {
+            throw new IOException("compacting RocksDB failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Makes a running {@link #compact} fail soon. */
+    void cancelCompaction() {
+        synchronized (compactions) {
+            for (CompactRangeOptions running : compactions) {
+                running.setCanceled(true);
+            }
+        }
+    }
+
+    /** Returns the size of all tables, in bytes. */
+    long bytes() throws IOException {
+        try (Shared ignored = enter()) {
+            return db.getLongProperty("rocksdb.live-sst-files-size");
+        } catch (RocksDBException e) {
+            throw new IOException("measuring RocksDB failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns about how many bytes of the tables have keys in this range, also deleted ones. */
+    long bytes(byte[] from, byte[] toExclusive) throws IOException {
+        try (Shared ignored = enter();
+                Slice start = new Slice(from);
+                Slice limit = new Slice(toExclusive)) {
+            return db.getApproximateSizes(List.of(new Range(start, limit)), SizeApproximationFlag.INCLUDE_FILES)[0];
         }
     }
 
@@ -184,10 +368,12 @@ final class Database implements AutoCloseable {
     /** Waits until all reads and writes have ended, then closes the database. Idempotent. */
     @Override
     public void close() {
+        cancelCompaction();
         lifecycle.writeLock().lock();
         try {
             if (!closed) {
                 closed = true;
+                db.close();
                 closeAll(natives);
             }
         } finally {

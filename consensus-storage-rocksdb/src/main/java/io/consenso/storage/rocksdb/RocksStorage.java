@@ -10,6 +10,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +70,7 @@ public final class RocksStorage implements Storage {
     /** Logs whose latest compaction is not in the journal. The next write adds it. Guarded by {@link #writing}. */
     private final Set<RocksLog> compacted = new HashSet<>();
 
+    private volatile Consumer<String> snapshotNeeded = group -> {};
     private @Nullable Throwable failure;
     private boolean closed;
 
@@ -118,8 +121,14 @@ public final class RocksStorage implements Storage {
      * @throws IOException if the disk fails
      */
     public static RocksStorage open(Path directory, PeerId self, RocksOptions options) throws IOException {
-        DurableFiles.createDirectories(directory);
-        return open(directory, self, options, 1);
+        try {
+            DurableFiles.createDirectories(directory);
+            return open(directory, self, options, 1);
+        } catch (ClosedByInterruptException e) {
+            throw e;
+        } catch (IOException e) {
+            throw UnusableStorageException.of(directory, e);
+        }
     }
 
     /** Creates an empty storage with this identity in a new directory. */
@@ -299,6 +308,16 @@ public final class RocksStorage implements Storage {
     @Override
     public boolean hasSpace() {
         return space.isEnough();
+    }
+
+    @Override
+    public void onSnapshotNeeded(Consumer<String> listener) {
+        snapshotNeeded = listener;
+    }
+
+    /** Asks the node to replace the log of the group with a snapshot. Any thread. */
+    void askForSnapshot(String group) {
+        snapshotNeeded.accept(group);
     }
 
     @Override

@@ -124,7 +124,7 @@ final class SnapshotWriting implements Writing {
         }
         orDiscard(() -> {
             file.write(SnapshotFile.encodeFooter(stored.length(), stored.checksum()));
-            file.getFD().sync();
+            DurableFiles.sync(file.getFD(), path);
         });
         done = true;
         file.close();
@@ -198,7 +198,7 @@ final class SnapshotWriting implements Writing {
                 }
                 buffered.write(source, offset, length);
                 if ((position + length) / SYNC_BYTES > position / SYNC_BYTES) {
-                    file.getFD().sync();
+                    DurableFiles.sync(file.getFD(), path);
                 }
             });
             crc.update(source, offset, length);
