@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.PeerId;
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,16 +33,20 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
 
     /** Reads the identity. Returns empty if the directory has none. */
     static Optional<Identity> read(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) {
+        Path file = path(directory);
+        if (Files.notExists(file)) {
             return Optional.empty();
         }
         byte[] content = Files.readAllBytes(file);
         return Optional.of(parse(directory, new String(content, StandardCharsets.UTF_8)));
     }
 
+    static Path path(Path directory) {
+        return directory.resolve(FILE);
+    }
+
     void write(Path directory) throws IOException {
-        DurableFiles.replace(directory.resolve(FILE), text().getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(path(directory), text().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the identity with this incarnation, in the current format. */
@@ -64,7 +69,10 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
         // The version comes first: a newer format may have other lines.
         int format = Integer.parseInt(field(directory, lines, 0, "consenso-storage"));
         if (format < 1 || format > FORMAT) {
-            throw new UnusableStorageException(directory, "expected format version " + FORMAT + ", found " + format);
+            throw new UnusableStorageException(
+                    format < 1 ? Kind.DAMAGED : Kind.TOO_NEW,
+                    directory,
+                    "expected format version " + FORMAT + ", found " + format);
         }
         return new Identity(
                 format,

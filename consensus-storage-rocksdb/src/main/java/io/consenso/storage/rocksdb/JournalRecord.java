@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A valid record of the journal. A record begins at a block boundary with a header: storage id (8 bytes), incarnation
+ * A record of the journal. A record begins at a block boundary with a header: storage id (8 bytes), incarnation
  * (8), sequence number (8), length of the content (4), and a CRC-32C over the header and the content (4). The content is
  * a list of {@link GroupChange}s.
  *
@@ -19,11 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param length the length of the content
  * @param sequence the sequence number
  * @param incarnation the incarnation of the storage that wrote the record
+ * @param checksum the checksum of the bytes that were read
+ * @param isValid whether the header has this checksum
  */
-record JournalRecord(Segment segment, long at, int length, long sequence, long incarnation) {
+record JournalRecord(
+        Segment segment, long at, int length, long sequence, long incarnation, int checksum, boolean isValid) {
     static final int HEADER = 3 * Long.BYTES + 2 * Integer.BYTES;
     private static final int CHECKSUM = HEADER - Integer.BYTES;
     private static final byte[] ZEROS = new byte[Journal.BLOCK];
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /** Describes a record that is about to be written. Its {@link #content} cannot be read. */
+    JournalRecord(Segment segment, long at, int length, long sequence, long incarnation) {
+        this(segment, at, length, sequence, incarnation, 0, false);
+    }
 
     /** Writes the header of a complete record, and zeros up to the next block. The record begins at offset 0. */
     static void seal(ByteBuffer record, long storageId, long incarnation, long sequence) {
@@ -44,34 +53,36 @@ record JournalRecord(Segment segment, long at, int length, long sequence, long i
     }
 
     /**
-     * Returns the valid records of this storage in a segment whose sequence number is not below {@code from}. Reads
-     * everything, because valid records may follow damaged ones.
+     * Reads the record that begins at this block, in pieces. Returns null if the block has no header of this storage with
+     * at least the sequence number {@code from}.
      */
-    static List<JournalRecord> find(SegmentReader reader, Segment segment, long storageId, long from)
+    static @Nullable JournalRecord read(SegmentReader reader, Segment segment, long at, long storageId, long from)
             throws IOException {
-        List<JournalRecord> found = new ArrayList<>();
-        ByteBuffer content = reader.read(segment, 0, Math.toIntExact(segment.size()));
-        int at = 0;
-        while (at < content.capacity()) {
-            boolean isCandidate = content.getLong(at) == storageId && content.getLong(at + 2 * Long.BYTES) >= from;
-            JournalRecord record = isCandidate ? read(segment, content, at) : null;
-            if (record != null) {
-                found.add(record);
-            }
-            at = record == null ? at + Journal.BLOCK : (int) record.end();
-        }
-        return found;
-    }
-
-    private static @Nullable JournalRecord read(Segment segment, ByteBuffer content, int at) {
-        int length = content.getInt(at + 3 * Long.BYTES);
-        if (length < 0
-                || length > content.capacity() - at - HEADER
-                || content.getInt(at + CHECKSUM) != checksum(content, at, at + HEADER + length)) {
+        ByteBuffer header = reader.read(segment, at, HEADER);
+        long incarnation = header.getLong(Long.BYTES);
+        long sequence = header.getLong(2 * Long.BYTES);
+        int length = header.getInt(3 * Long.BYTES);
+        int stored = header.getInt(CHECKSUM);
+        long lengthMax = Math.min(segment.size() - at, Integer.MAX_VALUE) - HEADER;
+        if (header.getLong(0) != storageId || sequence < from || length < 0 || length > lengthMax) {
             return null;
         }
-        return new JournalRecord(
-                segment, at, length, content.getLong(at + 2 * Long.BYTES), content.getLong(at + Long.BYTES));
+        CRC32C crc = new CRC32C();
+        crc.update(header.limit(CHECKSUM));
+        for (long done = 0; done < length; done += PIECE_BYTES) {
+            crc.update(reader.read(segment, at + HEADER + done, (int) Math.min(PIECE_BYTES, length - done)));
+        }
+        int checksum = (int) crc.getValue();
+        return new JournalRecord(segment, at, length, sequence, incarnation, checksum, checksum == stored);
+    }
+
+    /** Reads the record after this one, which a {@link JournalScan} has found valid. */
+    JournalRecord next(SegmentReader reader, long storageId) throws IOException {
+        JournalRecord next = read(reader, segment, end(), storageId, sequence + 1);
+        if (next == null || !next.isValid || next.sequence != sequence + 1 || next.incarnation != incarnation) {
+            throw changed(sequence + 1);
+        }
+        return next;
     }
 
     /** Returns the offset of the next record. */
@@ -79,9 +90,17 @@ record JournalRecord(Segment segment, long at, int length, long sequence, long i
         return Journal.roundUp(at + HEADER + length);
     }
 
-    /** Reads the content again. */
+    /** Reads the content again, and checks that it is the same. After a failed write, cache and disk may differ. */
     ByteBuffer content(SegmentReader reader) throws IOException {
-        return reader.read(segment, at + HEADER, length);
+        ByteBuffer record = reader.read(segment, at, HEADER + length);
+        if (checksum(record, 0, HEADER + length) != checksum) {
+            throw changed(sequence);
+        }
+        return record.slice(HEADER, length);
+    }
+
+    private IOException changed(long number) {
+        return new IOException("record " + number + " in " + segment + " has changed while it was read");
     }
 
     /** Returns the changes in the content of this record. */

@@ -2,14 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -22,25 +20,28 @@ import java.util.zip.CRC32C;
  * never reports a false one. Two slots in separate sectors are written in turn, so a torn write leaves the other slot
  * intact.
  *
- * <p>Not safe for concurrent use.
+ * <p>Thread-safe.
  */
-final class Mark {
+final class Mark implements Closeable {
     private static final int SLOT_BYTES = 20;
     private static final int SLOT_DISTANCE = 512;
+    private static final int BYTES = 2 * SLOT_DISTANCE;
 
-    private final MappedByteBuffer file;
+    private final MappedFile file;
     private final long storageId;
     private long sequence;
     private int next;
 
-    private Mark(MappedByteBuffer file, long storageId) {
+    private Mark(MappedFile file, long storageId, long sequence, int next) {
         this.file = file;
         this.storageId = storageId;
+        this.sequence = sequence;
+        this.next = next;
     }
 
     /** Creates the file with a mark of 0. */
     static void create(Path directory, long storageId) throws IOException {
-        byte[] content = Arrays.copyOf(slot(storageId, 0), 2 * SLOT_DISTANCE);
+        byte[] content = Arrays.copyOf(slot(storageId, 0), BYTES);
         DurableFiles.replace(path(directory), content);
     }
 
@@ -51,65 +52,79 @@ final class Mark {
         return slot.putInt((int) crc.getValue()).array();
     }
 
+    /** Opens the mark for writing. Extends the file with zeros if it is too short but has a valid slot. */
     static Mark open(Path directory, long storageId) throws IOException {
-        if (!Files.isRegularFile(path(directory))) {
-            throw new UnusableStorageException(directory, "its file MARK is missing");
-        }
-        Mark mark = new Mark(map(directory), storageId);
-        mark.load(directory);
-        return mark;
+        byte[] content = content(directory);
+        long sequence = sequence(directory, content, storageId);
+        int next = slotValue(content, 0, storageId) == sequence ? 1 : 0;
+        return new Mark(MappedFile.open(path(directory), BYTES), storageId, sequence, next);
     }
 
-    /** Extends the file with zeros if it is too short. Then one of the slots may still be valid. */
-    private static MappedByteBuffer map(Path directory) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(path(directory), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            return channel.map(FileChannel.MapMode.READ_WRITE, 0, 2 * SLOT_DISTANCE);
-        }
+    /** Returns the {@link #sequence()} of a directory. Writes nothing. */
+    static long read(Path directory, long storageId) throws IOException {
+        return sequence(directory, content(directory), storageId);
     }
 
-    private static Path path(Path directory) {
+    /** Returns the mark of whichever storage has written the file, or -1 if there is no valid one. */
+    static long readAny(Path directory) throws IOException {
+        if (isMissing(directory)) {
+            return -1;
+        }
+        byte[] content = content(directory);
+        ByteBuffer ids = ByteBuffer.wrap(content);
+        return Math.max(slotValue(content, 0, ids.getLong(0)), slotValue(content, 1, ids.getLong(SLOT_DISTANCE)));
+    }
+
+    static Path path(Path directory) {
         return directory.resolve("MARK");
     }
 
-    private void load(Path directory) throws UnusableStorageException {
-        sequence = -1;
-        for (int i = 0; i < 2; i++) {
-            long found = read(i);
-            if (found > sequence) {
-                sequence = found;
-                next = 1 - i;
-            }
+    private static boolean isMissing(Path directory) {
+        return Files.notExists(path(directory)) || Files.isDirectory(path(directory));
+    }
+
+    private static byte[] content(Path directory) throws IOException {
+        if (isMissing(directory)) {
+            throw new UnusableStorageException(directory, "its file MARK is missing");
         }
-        if (sequence < 0) {
-            throw new UnusableStorageException(directory, "its file MARK is damaged or belongs to another storage");
+        try (InputStream in = Files.newInputStream(path(directory))) {
+            return Arrays.copyOf(in.readNBytes(BYTES), BYTES);
         }
     }
 
-    private long read(int index) {
-        byte[] slot = new byte[SLOT_BYTES];
-        file.get(index * SLOT_DISTANCE, slot);
+    private static long sequence(Path directory, byte[] content, long storageId) throws UnusableStorageException {
+        long sequence = Math.max(slotValue(content, 0, storageId), slotValue(content, 1, storageId));
+        if (sequence < 0) {
+            throw new UnusableStorageException(directory, "its file MARK is damaged or belongs to another storage");
+        }
+        return sequence;
+    }
+
+    /** Returns the sequence number in a slot, or -1 if the slot is invalid. */
+    private static long slotValue(byte[] content, int index, long storageId) {
+        byte[] slot = Arrays.copyOfRange(content, index * SLOT_DISTANCE, index * SLOT_DISTANCE + SLOT_BYTES);
         long found = ByteBuffer.wrap(slot).getLong(Long.BYTES);
         return Arrays.equals(slot, slot(storageId, found)) ? found : -1;
     }
 
     /** Returns the sequence number of the last record that is known to have been acknowledged. */
-    long sequence() {
+    synchronized long sequence() {
         return sequence;
     }
 
     /** Sets the mark. Call this when the write is on disk, before it is acknowledged. */
-    void put(long acknowledged) {
+    synchronized void put(long acknowledged) {
         file.put(next * SLOT_DISTANCE, slot(storageId, acknowledged));
         sequence = acknowledged;
         next = 1 - next;
     }
 
     void sync() throws IOException {
-        try {
-            file.force();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        file.sync();
+    }
+
+    @Override
+    public void close() {
+        file.close();
     }
 }

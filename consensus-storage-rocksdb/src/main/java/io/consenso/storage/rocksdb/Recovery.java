@@ -2,20 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.JournalScan.Stretch;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads everything that a storage contains when it is opened: first RocksDB, then the records of the journal in the
- * order of their sequence numbers. Checks that nothing is damaged or missing.
+ * order of their sequence numbers. Checks that nothing is damaged or missing. Writes nothing.
  */
 final class Recovery {
-    private static final int READ_BYTES = 4 << 20;
+    private static final int READ_BYTES = 256 << 10;
+
+    /** The header of a torn record is damaged if it claims that more starts than this were interrupted in a row. */
+    private static final int INTERRUPTED_STARTS_MAX = 1 << 16;
 
     private final Path directory;
     private final Identity identity;
@@ -36,11 +40,12 @@ final class Recovery {
      * @param segments the segments that contain needed records or copies of them, in order
      * @param last the last record, or null if there is none, for example in a new storage
      * @param sequence the sequence number of the last record, or of the first one if there is none
+     * @param incarnation the highest incarnation of a record, even of a torn one, which a later write may complete
      */
-    record Found(List<Segment> segments, @Nullable JournalRecord last, long sequence) {
+    record Found(List<Segment> segments, @Nullable JournalRecord last, long sequence, long incarnation) {
         /** Returns an incarnation that no record has, so that the order of the copies of a record is known. */
         long nextIncarnation(Identity stored) {
-            return 1 + Math.max(stored.incarnation(), last == null ? 0 : last.incarnation());
+            return 1 + Math.max(stored.incarnation(), incarnation);
         }
     }
 
@@ -53,25 +58,12 @@ final class Recovery {
     Found read(List<Segment> segments, long acknowledged) throws IOException {
         StorageRecord stored = storageRecord();
         new DatabaseReading(database, table).run();
-        List<JournalRecord> records = records(segments, stored.from());
-        check(records, stored, Math.max(acknowledged, stored.sequence()));
-        LinkedHashSet<Segment> needed = new LinkedHashSet<>();
-        JournalRecord last = null;
-
-        for (JournalRecord record : records) {
-            if (last != null && last.sequence() != record.sequence()) {
-                table.apply(last.sequence(), last.changes(last.content(reader)));
-            }
-            if (last == null || last.segment() != record.segment()) {
-                // A segment that is used again may still contain an old copy of a repeated record. Its place in the
-                // order is that of its newest records.
-                needed.remove(record.segment());
-                needed.add(record.segment());
-                record.segment().setFirstSequence(record.sequence());
-            }
-            last = record;
-        }
-        return new Found(List.copyOf(needed), last, last == null ? stored.from() : last.sequence());
+        JournalScan scan = JournalScan.of(reader, segments, identity.storageId(), stored.from());
+        RecordChain chain = RecordChain.of(scan.stretches(), stored.from(), identity.incarnation());
+        check(scan.stretches(), chain, Math.max(acknowledged, stored.sequence()));
+        List<Segment> needed = order(scan.stretches(), chain, stored.from());
+        JournalRecord last = replay(chain);
+        return new Found(needed, last, last == null ? stored.from() : last.sequence(), highestIncarnation(scan));
     }
 
     private StorageRecord storageRecord() throws IOException {
@@ -90,54 +82,96 @@ final class Recovery {
     }
 
     /**
-     * Returns the valid records in the order of their sequence numbers. The copies of a repeated record are in the order
-     * in which they were written. The last one counts, but may be only in a cache.
-     */
-    private List<JournalRecord> records(List<Segment> segments, long from) throws IOException {
-        List<JournalRecord> records = new ArrayList<>();
-        for (Segment segment : segments) {
-            records.addAll(JournalRecord.find(reader, segment, identity.storageId(), from));
-        }
-        records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparing(JournalRecord::incarnation));
-        return records;
-    }
-
-    /**
      * A write begins only after the previous one is on disk. So a power failure damages at most the last record, which
      * was not acknowledged. It is then missing here. Any other missing record was lost later.
      */
-    private void check(List<JournalRecord> records, StorageRecord stored, long acknowledged)
-            throws UnusableStorageException {
-        long expected = stored.from();
-        long incarnation = 0;
-        for (JournalRecord record : records) {
-            if (record.sequence() > expected) {
-                throw new UnusableStorageException(
-                        directory,
-                        "its journal has lost the records from " + expected + " to " + (record.sequence() - 1));
-            }
-            expected = record.sequence() + 1;
-            incarnation = Math.max(incarnation, record.incarnation());
+    private void check(List<Stretch> all, RecordChain chain, long acknowledged) throws UnusableStorageException {
+        if (!chain.gaps().isEmpty()) {
+            RecordChain.Gap gap = chain.gaps().get(0);
+            throw new UnusableStorageException(
+                    directory, "its journal has lost the records from " + gap.first() + " to " + gap.last());
         }
+        long incarnation = highestIncarnation(all);
         long ahead = incarnation - identity.incarnation();
-        if (!records.isEmpty() && (ahead < 0 || (ahead > 1 && wasUsedAfterIdentity(records)))) {
+        if (!all.isEmpty() && (ahead < 0 || (ahead > 1 && wasUsedAfterIdentity(all)))) {
             throw new UnusableStorageException(
                     directory,
                     "expected the log of incarnation " + identity.incarnation() + ", found that of " + incarnation
                             + ": one of them is an older copy");
         }
-        if (expected <= acknowledged) {
+        if (chain.last() < acknowledged) {
             throw new UnusableStorageException(
                     directory,
-                    "its log has lost acknowledged writes: it ends at " + (expected - 1) + ", expected at least "
+                    "its log has lost acknowledged writes: it ends at " + chain.last() + ", expected at least "
                             + acknowledged);
         }
     }
 
-    /** Starts that were interrupted before they wrote the identity leave only copies of one record. */
-    private boolean wasUsedAfterIdentity(List<JournalRecord> records) {
-        long last = records.get(records.size() - 1).sequence();
-        return records.stream()
-                .anyMatch(record -> record.incarnation() > identity.incarnation() && record.sequence() < last);
+    /** A start that was interrupted before it wrote the identity has written only one record. */
+    private boolean wasUsedAfterIdentity(List<Stretch> all) {
+        Set<Long> seen = new HashSet<>();
+        return all.stream()
+                .filter(stretch -> stretch.incarnation() > identity.incarnation())
+                .anyMatch(stretch -> !stretch.first().equals(stretch.last()) || !seen.add(stretch.incarnation()));
+    }
+
+    private static long highestIncarnation(List<Stretch> all) {
+        return all.stream().mapToLong(Stretch::incarnation).max().orElse(0);
+    }
+
+    private long highestIncarnation(JournalScan scan) {
+        long valid = Math.max(identity.incarnation(), highestIncarnation(scan.stretches()));
+        return scan.invalid().stream()
+                .mapToLong(JournalRecord::incarnation)
+                .filter(torn -> torn <= valid + INTERRUPTED_STARTS_MAX)
+                .reduce(valid, Math::max);
+    }
+
+    /**
+     * Returns the segments in the order in which they may be used again. Only the chain decides it. Segments with other
+     * copies come first. They are kept, because the last record of the chain may be only in a cache.
+     */
+    private List<Segment> order(List<Stretch> all, RecordChain chain, long from) throws UnusableStorageException {
+        Set<Segment> chained = new LinkedHashSet<>();
+        JournalRecord previous = null;
+        for (RecordChain.Link link : chain.links()) {
+            JournalRecord first = link.first();
+            if (chained.add(first.segment())) {
+                first.segment().setFirstSequence(first.sequence());
+            } else if (previous == null || previous.segment() != first.segment() || previous.at() > first.at()) {
+                // Only an old copy is left, in a file that is being overwritten.
+                throw new UnusableStorageException(
+                        directory, "its journal has lost the records before " + first.sequence());
+            }
+            previous = first;
+        }
+        Set<Segment> ordered = new LinkedHashSet<>();
+        for (Stretch stretch : all) {
+            if (!chained.contains(stretch.segment()) && ordered.add(stretch.segment())) {
+                stretch.segment().setFirstSequence(from);
+            }
+        }
+        ordered.addAll(chained);
+        return List.copyOf(ordered);
+    }
+
+    /** Applies all records except the last one, and returns that. */
+    private @Nullable JournalRecord replay(RecordChain chain) throws IOException {
+        for (RecordChain.Link link : chain.links()) {
+            JournalRecord record = link.first();
+            while (record.sequence() < link.last()) {
+                apply(record);
+                record = record.next(reader, identity.storageId());
+            }
+            if (record.sequence() == chain.last()) {
+                return record;
+            }
+            apply(record);
+        }
+        return null;
+    }
+
+    private void apply(JournalRecord record) throws IOException {
+        table.apply(record.sequence(), record.changes(record.content(reader)));
     }
 }

@@ -36,7 +36,7 @@ final class Segment {
                 for (long at = 0; at < size; at += ZEROS) {
                     file.write(zeros, 0, (int) Math.min(ZEROS, size - at));
                 }
-                file.getFD().sync();
+                DurableFiles.sync(file.getFD(), path);
             } else {
                 file.setLength(size);
             }

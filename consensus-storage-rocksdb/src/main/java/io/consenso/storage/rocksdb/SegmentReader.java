@@ -8,13 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads parts of segments. Reads ahead, because many records are small. For one thread. */
 final class SegmentReader {
+    /** A longer segment is never read completely. */
+    private static final int WHOLE_BYTES_MAX = 16 << 20;
+
+    private static final int AHEAD_BYTES_MAX = 256 << 10;
+
     private final int aheadBytes;
     private @Nullable Segment segment;
     private long at;
     private int length;
     private byte[] content = new byte[0];
 
-    /** @param aheadBytes how much to read at once, if less is requested; segments that are not longer are read completely */
+    /** @param aheadBytes at most how much to read if less is requested; short segments are read completely */
     SegmentReader(int aheadBytes) {
         this.aheadBytes = aheadBytes;
     }
@@ -23,8 +28,10 @@ final class SegmentReader {
     ByteBuffer read(Segment wanted, long from, int bytes) throws IOException {
         if (wanted != segment || from < at || from + bytes > at + length) {
             segment = null;
-            at = aheadBytes >= wanted.size() ? 0 : from;
-            length = (int) Math.max(bytes, Math.min(aheadBytes, wanted.size() - at));
+            boolean isWhole = wanted.size() <= Math.min(aheadBytes, WHOLE_BYTES_MAX);
+            long ahead = isWhole ? wanted.size() : Math.min(aheadBytes, AHEAD_BYTES_MAX);
+            at = isWhole ? 0 : from;
+            length = (int) Math.max(bytes, Math.min(ahead, wanted.size() - at));
             if (length > content.length) {
                 content = new byte[length];
             }

@@ -89,9 +89,6 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
                 || length > HEADER_MAX) {
             throw damaged(path, "it does not start with a snapshot header");
         }
-        if (version != VERSION) {
-            throw new IOException("snapshot " + path + " has format version " + version + ", expected " + VERSION);
-        }
         byte[] rest = new byte[length + Integer.BYTES];
         readFully(path, file, rest);
         CRC32C crc = new CRC32C();
@@ -99,6 +96,9 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
         crc.update(rest, 0, length);
         if (ByteBuffer.wrap(rest).getInt(length) != (int) crc.getValue()) {
             throw damaged(path, "checksum mismatch in its header");
+        }
+        if (version != VERSION) {
+            throw new IOException("snapshot " + path + " has format version " + version + ", expected " + VERSION);
         }
         return header(owner, path, ByteBuffer.wrap(rest, 0, length), PREFIX + (long) rest.length);
     }
@@ -108,7 +108,8 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
             SnapshotHeader header = SnapshotHeader.parseFrom(body);
             SnapshotOwner found = new SnapshotOwner(header.getStorageId(), header.getGroup());
             if (!found.equals(owner)) {
-                throw new IOException("snapshot " + path + " belongs to group " + found.group() + " of storage "
+                throw new DamagedRecordException("snapshot " + path + " belongs to group " + found.group()
+                        + " of storage "
                         + Long.toHexString(found.storageId()) + ", expected group " + owner.group() + " of storage "
                         + Long.toHexString(owner.storageId()));
             }
@@ -122,7 +123,7 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
                     : Optional.empty();
             return new Header(meta, expected, length);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new IOException("snapshot " + path + " has an invalid header", e);
+            throw damaged(path, "it has an invalid header: " + e.getMessage());
         }
     }
 

@@ -50,8 +50,16 @@ record CrashImage(Path directory) {
     List<JournalRecord> records() throws IOException {
         long storageId = Identity.read(directory).orElseThrow().storageId();
         List<JournalRecord> records = new ArrayList<>();
-        for (Segment segment : SegmentPool.list(directory.resolve("log/journal"))) {
-            records.addAll(JournalRecord.find(new SegmentReader(0), segment, storageId, 1));
+        SegmentReader reader = new SegmentReader(64 << 10);
+        List<Segment> segments = SegmentPool.list(directory.resolve("log/journal"));
+        for (JournalScan.Stretch stretch :
+                JournalScan.of(reader, segments, storageId, 1).stretches()) {
+            JournalRecord record = stretch.first();
+            records.add(record);
+            while (!record.equals(stretch.last())) {
+                record = record.next(reader, storageId);
+                records.add(record);
+            }
         }
         records.sort(Comparator.comparingLong(JournalRecord::sequence).thenComparing(JournalRecord::incarnation));
         return records;
