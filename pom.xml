@@ -302,13 +302,11 @@
                       <exclude>META-INF/io.netty.versions.properties</exclude>
                     </excludes>
                   </filter>
-                  <!-- Natives of other systems are two thirds of the jar. -->
+                  <!-- Only the natives for 64-bit Linux and macOS, on Intel and Arm. -->
                   <filter>
                     <artifact>org.rocksdb:rocksdbjni</artifact>
                     <excludes>
                       <exclude>*.dll</exclude>
-                      <exclude>*-osx-*</exclude>
-                      <exclude>*.jnilib</exclude>
                       <exclude>*ppc64le*</exclude>
                       <exclude>*s390x*</exclude>
                       <exclude>*riscv64*</exclude>
