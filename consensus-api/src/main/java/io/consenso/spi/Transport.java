@@ -5,7 +5,10 @@ package io.consenso.spi;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -77,6 +80,17 @@ public interface Transport extends Closeable {
      */
     default Optional<String> addressOf(PeerId peer) {
         return Optional.empty();
+    }
+
+    /**
+     * Tries all addresses of these peers, and returns the peers at whose address anything answers, with that address. It
+     * need not be the peer, and need not speak the protocol. Blocks for at most the timeout. By default, returns no
+     * peer, so only frames show that a peer runs.
+     *
+     * @throws IOException if an address could not be tried
+     */
+    default Map<PeerId, String> probe(Set<PeerId> peers, Duration timeout) throws IOException {
+        return Map.of();
     }
 
     /** Returns whether this client may change groups and read their snapshots. By default, all may. */

@@ -5,7 +5,10 @@ package io.consenso.testkit.simulation;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,6 +44,11 @@ public abstract class ForwardingTransport implements Transport {
     @Override
     public boolean setAlternatives(PeerId peer, List<String> addresses) {
         return transport.setAlternatives(peer, addresses);
+    }
+
+    @Override
+    public Map<PeerId, String> probe(Set<PeerId> peers, Duration timeout) throws IOException {
+        return transport.probe(peers, timeout);
     }
 
     @Override
