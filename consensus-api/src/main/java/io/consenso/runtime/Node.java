@@ -82,16 +82,26 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            return new Node(new AddressBook(self, transport), opened, host, log, () -> {
+            Node node = new Node(new AddressBook(self, transport), opened, host, log, () -> {
                 try (opened) {
                     transport.close();
                     log.close();
                 }
             });
+            opened.onSnapshotNeeded(node::snapshotNeeded);
+            return node;
         } catch (Throwable t) {
             transport.close();
             throw t;
         }
+    }
+
+    private void snapshotNeeded(String group) {
+        Optional<Replica> replica;
+        synchronized (this) {
+            replica = groups.getOrDefault(group, Optional.empty());
+        }
+        replica.ifPresent(Replica::snapshotNeeded);
     }
 
     /** Returns the id of this process. */
