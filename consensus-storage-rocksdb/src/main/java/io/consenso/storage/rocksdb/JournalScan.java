@@ -22,7 +22,8 @@ final class JournalScan {
         }
 
         private boolean isContinuedBy(JournalRecord next) {
-            return next.segment() == segment()
+            return next.isValid()
+                    && next.segment() == segment()
                     && next.at() == last.end()
                     && next.sequence() == last.sequence() + 1
                     && next.incarnation() == incarnation();

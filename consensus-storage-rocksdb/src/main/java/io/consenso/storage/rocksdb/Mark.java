@@ -8,7 +8,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,19 +22,27 @@ import java.util.zip.CRC32C;
  * never reports a false one. Two slots in separate sectors are written in turn, so a torn write leaves the other slot
  * intact.
  *
+ * <p>The file also has a stamp: the inode and the time of the last change of the identity file. Every copy has others. So
+ * a matching stamp shows that these are the files that the last start has synced, see {@link FoundFiles}.
+ *
  * <p>Thread-safe.
  */
 final class Mark implements Closeable {
     private static final int SLOT_BYTES = 20;
     private static final int SLOT_DISTANCE = 512;
     private static final int BYTES = 2 * SLOT_DISTANCE;
+    private static final int STAMP_AT = 32;
+    private static final int STAMP_BYTES = 2 * Long.BYTES;
 
+    private final Path directory;
     private final MappedFile file;
     private final long storageId;
     private long sequence;
     private int next;
+    private boolean isStampAllowed;
 
-    private Mark(MappedFile file, long storageId, long sequence, int next) {
+    private Mark(Path directory, MappedFile file, long storageId, long sequence, int next) {
+        this.directory = directory;
         this.file = file;
         this.storageId = storageId;
         this.sequence = sequence;
@@ -57,7 +67,7 @@ final class Mark implements Closeable {
         byte[] content = content(directory);
         long sequence = sequence(directory, content, storageId);
         int next = slotValue(content, 0, storageId) == sequence ? 1 : 0;
-        return new Mark(MappedFile.open(path(directory), BYTES), storageId, sequence, next);
+        return new Mark(directory, MappedFile.open(path(directory), BYTES), storageId, sequence, next);
     }
 
     /** Returns the {@link #sequence()} of a directory. Writes nothing. */
@@ -117,6 +127,34 @@ final class Mark implements Closeable {
         file.put(next * SLOT_DISTANCE, slot(storageId, acknowledged));
         sequence = acknowledged;
         next = 1 - next;
+    }
+
+    /** Returns whether the last start has synced and filled these very files. */
+    boolean isStamped() throws IOException {
+        return Arrays.equals(content(directory), STAMP_AT, STAMP_AT + STAMP_BYTES, currentStamp(), 0, STAMP_BYTES);
+    }
+
+    /** Reports that all files are synced and filled. */
+    synchronized void allowStamp() {
+        isStampAllowed = true;
+    }
+
+    /** Sets the stamp if it is allowed. Call this after the identity was written. A lost stamp costs only time. */
+    synchronized void stamp() throws IOException {
+        if (isStampAllowed) {
+            file.put(STAMP_AT, currentStamp());
+        }
+    }
+
+    private byte[] currentStamp() throws IOException {
+        Path identity = Identity.path(directory);
+        boolean isUnix = identity.getFileSystem().supportedFileAttributeViews().contains("unix");
+        FileTime changed = (FileTime) Files.getAttribute(identity, isUnix ? "unix:ctime" : "creationTime");
+        long inode = isUnix ? (Long) Files.getAttribute(identity, "unix:ino") : 0;
+        return ByteBuffer.allocate(STAMP_BYTES)
+                .putLong(inode)
+                .putLong(changed.to(TimeUnit.NANOSECONDS))
+                .array();
     }
 
     void sync() throws IOException {

@@ -41,8 +41,14 @@ final class Recovery {
      * @param last the last record, or null if there is none, for example in a new storage
      * @param sequence the sequence number of the last record, or of the first one if there is none
      * @param incarnation the highest incarnation of a record, even of a torn one, which a later write may complete
+     * @param stretches where the needed records and their copies are
      */
-    record Found(List<Segment> segments, @Nullable JournalRecord last, long sequence, long incarnation) {
+    record Found(
+            List<Segment> segments,
+            @Nullable JournalRecord last,
+            long sequence,
+            long incarnation,
+            List<Stretch> stretches) {
         /** Returns an incarnation that no record has, so that the order of the copies of a record is known. */
         long nextIncarnation(Identity stored) {
             return 1 + Math.max(stored.incarnation(), incarnation);
@@ -63,7 +69,12 @@ final class Recovery {
         check(scan.stretches(), chain, Math.max(acknowledged, stored.sequence()));
         List<Segment> needed = order(scan.stretches(), chain, stored.from());
         JournalRecord last = replay(chain);
-        return new Found(needed, last, last == null ? stored.from() : last.sequence(), highestIncarnation(scan));
+        return new Found(
+                needed,
+                last,
+                last == null ? stored.from() : last.sequence(),
+                highestIncarnation(scan),
+                scan.stretches());
     }
 
     private StorageRecord storageRecord() throws IOException {

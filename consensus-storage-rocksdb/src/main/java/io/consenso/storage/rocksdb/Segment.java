@@ -17,6 +17,7 @@ final class Segment {
     private final Path path;
     private final long size;
     private volatile long firstSequence;
+    private volatile boolean isAllocated = true;
 
     Segment(Path path, long length) {
         this.path = path;
@@ -55,6 +56,15 @@ final class Segment {
     /** Returns the length that can be used for records, in bytes. */
     long size() {
         return size;
+    }
+
+    /** Returns false if the file was copied and may still have holes. Then it is no reserve for a full disk. */
+    boolean isAllocated() {
+        return isAllocated;
+    }
+
+    void setAllocated(boolean allocated) {
+        isAllocated = allocated;
     }
 
     /** Returns the sequence number of the first needed record. */

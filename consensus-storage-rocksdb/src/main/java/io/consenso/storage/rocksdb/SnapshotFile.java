@@ -132,7 +132,7 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
      * damaged.
      */
     static SnapshotFile read(SnapshotOwner owner, Path path) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+        try (RandomAccessFile file = SnapshotNames.open(path)) {
             Header header = readHeader(owner, path, file);
             long length = file.length() - header.length() - FOOTER;
             if (length < 0) {

@@ -1,0 +1,87 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import io.consenso.Internal;
+import io.consenso.SnapshotMeta;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Names, lists and opens snapshot files. New names are ASCII. Builds up to f99a2ee3 write the digits of their locale in
+ * the file name encoding of their process, and this process may have another one.
+ */
+@Internal
+public final class SnapshotNames {
+    private static final String SUFFIX = ".snapshot";
+    private static final int DIGITS = 20;
+
+    private SnapshotNames() {}
+
+    static String of(SnapshotMeta meta) {
+        return String.format(Locale.ROOT, "%020d-%020d%s", meta.index(), meta.epoch(), SUFFIX);
+    }
+
+    /** Returns the files of all snapshots in the directory, the one with the highest index and epoch first. */
+    public static List<Path> newestFirst(Path directory) throws IOException {
+        List<Path> paths = new ArrayList<>();
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            found.forEach(paths::add);
+        }
+        paths.sort(Comparator.comparing(SnapshotNames::inAscii).reversed());
+        return paths;
+    }
+
+    /**
+     * Translates the digits of a name. In any script and encoding, they have equally many bytes, and their last bytes are
+     * consecutive. The first digit of a name is a zero.
+     */
+    private static String inAscii(Path file) {
+        if (isAscii(file)) {
+            return String.valueOf(file.getFileName());
+        }
+        // Only the URI of a path shows its bytes.
+        String uri = file.toUri().toASCIIString();
+        String bytes = URLDecoder.decode(uri.substring(uri.lastIndexOf('/') + 1), StandardCharsets.ISO_8859_1);
+        int width = (bytes.length() - SUFFIX.length() - 1) / (2 * DIGITS);
+        if (width < 1) {
+            return bytes;
+        }
+        StringBuilder name = new StringBuilder();
+        for (int digit = 0; digit < 2 * DIGITS; digit++) {
+            int last = (digit + 1) * width - 1 + digit / DIGITS;
+            name.append((char) ('0' + bytes.charAt(last) - bytes.charAt(width - 1)));
+        }
+        return name.insert(DIGITS, '-').append(SUFFIX).toString();
+    }
+
+    private static boolean isAscii(Path file) {
+        return String.valueOf(file.getFileName()).chars().allMatch(code -> code < 128);
+    }
+
+    /** Opens a file for reading, even if this process cannot spell its name. */
+    public static RandomAccessFile open(Path file) throws IOException {
+        if (isAscii(file) || file.toFile().exists()) {
+            return new RandomAccessFile(file.toFile(), "r");
+        }
+        // A Path keeps the bytes of a name, but a File does not. A channel would be closed by an interrupt.
+        Path temporary = Files.createTempDirectory("consenso-link");
+        Path link = temporary.resolve("snapshot");
+        try {
+            return new RandomAccessFile(
+                    Files.createSymbolicLink(link, file.toAbsolutePath()).toFile(), "r");
+        } finally {
+            Files.deleteIfExists(link);
+            Files.delete(temporary);
+        }
+    }
+}
