@@ -14,12 +14,15 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
@@ -202,6 +205,28 @@ public final class NettyTransport implements Transport {
         return peer.equals(self())
                 ? Optional.of(address())
                 : Optional.ofNullable(routes.get(peer)).map(Route::address);
+    }
+
+    /**
+     * Opens a TCP connection to each address of these peers, and closes it again. Also returns the peers that are
+     * connected.
+     */
+    @Override
+    public Map<PeerId, String> probe(Set<PeerId> peers, Duration timeout) throws IOException {
+        Map<PeerId, List<InetSocketAddress>> known = new HashMap<>();
+        routes.forEach((peer, route) -> known.put(peer, route.addresses()));
+        known.keySet().retainAll(peers);
+        List<InetSocketAddress> answering = new AddressProbe(resolver, lookups, localAddress())
+                .answering(
+                        known.values().stream().flatMap(List::stream).distinct().toList(), timeout);
+        Map<PeerId, String> found = new TreeMap<>();
+        known.forEach((peer, addresses) -> addresses.stream()
+                .filter(answering::contains)
+                .findFirst()
+                .map(AddressText::format)
+                .or(() -> addressOf(peer).filter(address -> isConnected(peer)))
+                .ifPresent(address -> found.put(peer, address)));
+        return found;
     }
 
     /** Returns false for a client whose certificate is not that of an administrator. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The addresses of one peer. Each has its own {@link Dialer}, so that an address or a name server that does not answer
@@ -34,6 +35,11 @@ final class Route {
     synchronized String address() {
         String last = link.lastAddress();
         return dialers.containsKey(last) ? last : AddressText.format(address);
+    }
+
+    /** Returns the main address and the alternatives. */
+    synchronized List<InetSocketAddress> addresses() {
+        return Stream.concat(Stream.of(address), alternatives.stream()).toList();
     }
 
     /** Replaces the main address. An existing connection stays open. */
