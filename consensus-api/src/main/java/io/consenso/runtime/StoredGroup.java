@@ -22,11 +22,15 @@ import java.util.function.Consumer;
 public final class StoredGroup {
     private static final long READ_BYTES = 1 << 20;
 
+    private final Storage storage;
+    private final String group;
     private final Log log;
     private final SnapshotStore snapshots;
 
     /** Selects a group that exists in the storage. */
     public StoredGroup(Storage storage, String group) {
+        this.storage = storage;
+        this.group = group;
         log = storage.log(group);
         snapshots = storage.snapshots(group);
     }
@@ -70,6 +74,10 @@ public final class StoredGroup {
 
     /** Reads the snapshot and the log. Throws if one of them is damaged, or if entries between them are missing. */
     public void verify() throws IOException {
+        Optional<Storage.Damage> known = storage.damage(group);
+        if (known.isPresent()) {
+            throw new IOException(known.get().cause());
+        }
         try {
             Optional<SnapshotStore.Stored> snapshot = snapshots.latest();
             if (snapshot.isPresent()) {

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
-import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.Membership.Change;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.proto.Continuation;
@@ -16,18 +16,20 @@ import io.consenso.runtime.proto.Introduction;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
-import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Continues a group whose majority is lost for ever with one replica that still has its storage. The replica must not
@@ -47,6 +49,7 @@ import java.util.concurrent.CompletionException;
 public final class SurvivingReplica {
     private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
     private static final int ATTEMPTS = 10;
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final long READ_BYTES = 1 << 20;
 
     private final Node node;
@@ -70,7 +73,7 @@ public final class SurvivingReplica {
      *
      * @param self the replica
      * @param members the members of the group according to this replica
-     * @param running the other members that answer
+     * @param running the other members that answer, or at whose address anything answers
      * @param last the last entry of the log
      * @param committedIndex all entries up to this one are committed. The later ones may be
      * @param missing how many of the later entries this replica lacks. Only Multi-Paxos has such gaps
@@ -126,12 +129,13 @@ public final class SurvivingReplica {
     }
 
     /**
-     * Reads the log and asks the other members whether they run, for at most five seconds. Changes nothing, except that
-     * a group without data is created in the storage.
+     * Verifies the snapshot and the log, then tries to reach the other members, for 5 to 15 seconds. Refuses if one of
+     * them answers, or if {@linkplain Transport#probe anything} answers at one of their addresses. Changes nothing,
+     * except that a group without data is created in the storage.
      *
      * @throws IllegalStateException if the replica runs on this node, or if it has never been a member of the group
      * @throws IllegalArgumentException if the group uses another engine or other settings
-     * @throws IOException if the storage cannot be read
+     * @throws IOException if the data is damaged or cannot be read, or if an address could not be tried
      */
     public Report check() throws IOException {
         node.acquire(group);
@@ -148,7 +152,8 @@ public final class SurvivingReplica {
      *
      * @param author who has decided it. All later members store the name, and log it at each start
      * @throws IllegalStateException if {@link #check} refuses
-     * @throws IOException if it is unknown whether the group was changed. Close the node and check again
+     * @throws IOException if {@link #check} throws it, or if it is unknown whether the group was changed. Close the node
+     *     and check again
      */
     public Report continueAlone(String author) throws IOException {
         node.acquire(group);
@@ -167,8 +172,9 @@ public final class SurvivingReplica {
 
     private Stored read() throws IOException {
         try {
+            new StoredGroup(node.storage(), group).verify();
             return readLog();
-        } catch (UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException e) {
             throw new IOException("cannot read the data of " + node.self() + ": " + e.getMessage(), e);
         }
     }
@@ -214,9 +220,9 @@ public final class SurvivingReplica {
         return List.of(newest, before);
     }
 
-    private Report check(Stored stored) {
+    private Report check(Stored stored) throws IOException {
         Membership members = stored.members();
-        Answers answers = new Answers(members.index());
+        MemberAnswers answers = new MemberAnswers(node.self(), members.index());
         Optional<String> refusal;
         if (!stored.boot().isIn(members)) {
             refusal = Optional.of(node.self() + " is not among the members " + members);
@@ -254,7 +260,7 @@ public final class SurvivingReplica {
     }
 
     /** Asks the other members whether they run. Returns why the group must not be continued alone. */
-    private Optional<String> ask(Stored stored, Answers answers) {
+    private Optional<String> ask(Stored stored, MemberAnswers answers) throws IOException {
         List<Runnable> offers = new ArrayList<>();
         try {
             stored.memberships().forEach(members -> offers.add(node.addresses().offer(members)));
@@ -264,7 +270,7 @@ public final class SurvivingReplica {
         }
     }
 
-    private Optional<String> askAtAllAddresses(Stored stored, Answers answers) {
+    private Optional<String> askAtAllAddresses(Stored stored, MemberAnswers answers) throws IOException {
         Set<PeerId> others = new TreeSet<>();
         stored.memberships().forEach(members -> others.addAll(members.members().keySet()));
         others.remove(node.self());
@@ -279,13 +285,31 @@ public final class SurvivingReplica {
         }
         Set<PeerId> alive = answers.running();
         alive.add(node.self());
-        return stored.memberships().stream().anyMatch(members -> canElect(members, alive))
-                ? Optional.of("the group is not lost: " + alive + " can elect a leader. Start " + node.self()
-                        + " as usual. If there is still no leader, stop all replicas and check again")
-                : Optional.empty();
+        if (stored.memberships().stream().anyMatch(members -> canElect(members, alive))) {
+            return Optional.of("the group is not lost: " + alive + " can elect a leader. Start " + node.self()
+                    + " as usual. If there is still no leader, stop all replicas and check again");
+        }
+        return refusalOfAnyAnswer(others, answers);
     }
 
-    private void askUntilAnswered(Set<PeerId> others, StoredState state, Answers answers) {
+    /** A process that does not answer as a member may still be one, and may be part of a majority. */
+    private Optional<String> refusalOfAnyAnswer(Set<PeerId> others, MemberAnswers answers) throws IOException {
+        Map<PeerId, String> probed = node.transport().probe(others, PROBE_TIMEOUT);
+        Set<PeerId> answering = answers.heard();
+        answering.retainAll(others);
+        answering.addAll(probed.keySet());
+        answers.addRunning(answering);
+        if (answering.isEmpty()) {
+            return Optional.empty();
+        }
+        String named = answering.stream()
+                .map(peer -> probed.containsKey(peer) ? peer + " (" + probed.get(peer) + ")" : peer.value())
+                .collect(Collectors.joining(", "));
+        return Optional.of("something answers at the address of " + named + ", so the group may not be lost. "
+                + "Stop all replicas, and whatever else listens there, and check again");
+    }
+
+    private void askUntilAnswered(Set<PeerId> others, StoredState state, MemberAnswers answers) {
         Frame hello = Envelope.frame(
                 Envelope.prefix(Envelope.Kind.HELLO, state.storageId(), Envelope.ANY_STORAGE, state.version()),
                 Frame.of(Headers.encode(Introduction.newBuilder()
@@ -322,6 +346,7 @@ public final class SurvivingReplica {
         report.members().members().keySet().stream()
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
+        stored.state().raise(versionAfter(stored));
         CompletableFuture<Void> written = new CompletableFuture<>();
         node.log()
                 .write(
@@ -338,55 +363,23 @@ public final class SurvivingReplica {
         }
     }
 
-    /** Collects which members run. */
-    private final class Answers implements Transport.Receiver {
-        private final Set<PeerId> running = new TreeSet<>();
-        private final long membershipIndex;
-        private Optional<String> refusal = Optional.empty();
-
-        /**
-         * @param membershipIndex the index of the newest members that this replica knows
-         */
-        Answers(long membershipIndex) {
-            this.membershipIndex = membershipIndex;
-        }
-
-        @Override
-        public synchronized void onFrame(PeerId from, Bytes frame) {
-            try {
-                Envelope envelope = Envelope.parse(frame);
-                switch (envelope.kind()) {
-                    case HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> onIntroduction(from, envelope);
-                    default -> running.add(from);
-                }
-            } catch (MalformedFrameException e) {
-                // The peer runs, whatever it wanted to say.
-                running.add(from);
-            }
-        }
-
-        private void onIntroduction(PeerId from, Envelope envelope) throws MalformedFrameException {
-            Introduction introduction =
-                    Headers.parse(envelope.content(), Introduction.parser()).header();
-            if (introduction.getMember()) {
-                running.add(from);
-                if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
-                    refusal =
-                            Optional.of(from + " belongs to the group " + StoredState.describe(introduction.getGroup())
-                                    + ". Start " + node.self() + " with an empty storage and join, and add it there");
-                } else if (introduction.getMembershipIndex() > membershipIndex) {
-                    refusal = Optional.of(from + " knows newer members of the group, which may be well without "
-                            + node.self() + ". If it is not, stop all replicas and check each of them");
-                }
-            }
-        }
-
-        synchronized Set<PeerId> running() {
-            return new TreeSet<>(running);
-        }
-
-        synchronized Optional<String> refusal() {
-            return refusal;
-        }
+    /**
+     * Returns the version that the continued group needs. The replica becomes a new member, which the engine may allow
+     * only in a later version. No other member has to agree.
+     */
+    private Version versionAfter(Stored stored) {
+        Version now = stored.state().version();
+        Membership members = stored.members().withoutChange();
+        PeerId added = IntStream.iterate(1, i -> i + 1)
+                .mapToObj(i -> PeerId.of("new" + i))
+                .filter(peer -> !members.contains(peer))
+                .findFirst()
+                .orElseThrow();
+        int library = IntStream.rangeClosed(now.library(), Format.NEWEST)
+                .filter(each -> engine.refusal(members, members.withLearner(added, ""), each)
+                        .isEmpty())
+                .findFirst()
+                .orElse(now.library());
+        return new Version(library, now.application());
     }
 }

@@ -655,6 +655,20 @@ final class MembershipMutants {
                         "runtime/SurvivingReplica",
                         "stored.memberships().stream().anyMatch(members -> canElect(members, alive))",
                         "false",
-                        "SurvivingReplicaTest#aGroupThatCanElectALeaderIsNotContinuedAlone"));
+                        "SurvivingReplicaTest#aGroupThatCanElectALeaderIsNotContinuedAlone"),
+                mutant(
+                        "listener-taken-for-lost",
+                        "A group is not continued with one replica while anything answers at the address of a member.",
+                        "runtime/SurvivingReplica",
+                        "answering.addAll(probed.keySet());",
+                        "",
+                        "SurvivingReplicaTest#aListenerThatIsNoReplicaPreventsTheRecovery"),
+                mutant(
+                        "damaged-survivor-continued",
+                        "A group is not continued with a replica whose data is damaged.",
+                        "runtime/SurvivingReplica",
+                        "new StoredGroup(node.storage(), group).verify();",
+                        "",
+                        "SurvivingReplicaTest#aReplicaWithADamagedSnapshotIsRefused"));
     }
 }

@@ -8,16 +8,27 @@ import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
+import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -29,6 +40,9 @@ class SurvivingReplicaTest extends ReplicaTest {
     private static final PeerId N3 = PeerId.of("n3");
     private static final PeerId N4 = PeerId.of("n4");
     private static final PeerId N5 = PeerId.of("n5");
+
+    /** What the probe of the transport finds. */
+    private final Map<PeerId, String> listening = new HashMap<>();
 
     private interface Action {
         SurvivingReplica.Report run(SurvivingReplica survivor) throws IOException;
@@ -55,11 +69,9 @@ class SurvivingReplicaTest extends ReplicaTest {
         node.restart();
         node.crashAfterEffects(effectsUntilCrash);
         CompletableFuture<SurvivingReplica.Report> result = node.call(() -> {
-            try (Node opened = Node.start(node.transport(), self -> node.storage(), node.host())) {
+            try (Node opened = Node.start(probing(node.transport()), self -> node.storage(), node.host())) {
                 return CompletableFuture.completedFuture(action.run(new SurvivingReplica(opened, GROUP, engine())));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (IllegalStateException e) {
+            } catch (IOException | IllegalStateException e) {
                 return CompletableFuture.failedFuture(e);
             }
         });
@@ -67,6 +79,24 @@ class SurvivingReplicaTest extends ReplicaTest {
         node.crash();
         cluster.forgetReplacement(peer);
         return result;
+    }
+
+    private Transport probing(Transport transport) {
+        return new ForwardingTransport(transport) {
+            @Override
+            public Map<PeerId, String> probe(Set<PeerId> peers, Duration timeout) {
+                return listening;
+            }
+        };
+    }
+
+    private void assertRefused(PeerId peer, String reason) {
+        long last = node(peer).disk().lastIndex();
+        assertThat(runTool(peer, -1, survivor -> survivor.continueAlone("alice")))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining(reason);
+        assertThat(node(peer).disk().lastIndex()).isEqualTo(last);
     }
 
     private SurvivingReplica.Report runTool(PeerId peer, Action action) {
@@ -169,6 +199,83 @@ class SurvivingReplicaTest extends ReplicaTest {
                 .withMessageContaining("the group is not lost");
         restart(N3);
         propose(N3, "as usual");
+    }
+
+    @Test
+    void aListenerThatIsNoReplicaPreventsTheRecovery() {
+        stopAfterCommands(3, 1);
+        listening.put(N1, "host:1");
+        assertThat(runTool(N3, SurvivingReplica::check).running()).containsExactly(N1);
+        assertRefused(N3, "something answers at the address of n1 (host:1)");
+    }
+
+    /** It may form a majority with members that the survivor cannot reach. */
+    @Test
+    void aSingleMemberThatAnswersPreventsTheRecovery() {
+        start(5);
+        run(1_000);
+        others(N1).forEach(cluster::crash);
+        assertRefused(N3, "something answers at the address of n1");
+    }
+
+    @Test
+    void aMemberWithAnEmptyDiskPreventsTheRecovery() {
+        stopAfterCommands(3, 1);
+        cluster.joinWithEmptyDisk(N1);
+        run(1_000);
+        assertRefused(N3, "all replicas");
+    }
+
+    @Test
+    void aReplicaWithADamagedSnapshotIsRefused() {
+        proposeMany(start(3), 5, "a");
+        run(100);
+        checkpoint(N3);
+        cluster.peers().forEach(cluster::crash);
+        node(N3).disk().damageSnapshot(GROUP);
+        assertRefused(N3, "cannot read the data of n3");
+    }
+
+    @Test
+    void aReplicaWithADamagedEntryBeforeItsSnapshotIsRefused() {
+        proposeMany(start(3), 5, "a");
+        run(100);
+        long index = checkpoint(N3).index();
+        cluster.peers().forEach(cluster::crash);
+        node(N3).disk().damageEntry(GROUP, index - 1);
+        assertRefused(N3, "cannot read the data of n3");
+    }
+
+    /** The survivor gets the next number. Multi-Paxos has numbers above 1,023 only from version 3 of the library on. */
+    @Test
+    void aMemberNumberThatOlderBuildsCannotReadRaisesTheVersion() {
+        options.libraryVersion(1);
+        for (int numbered : List.of(1022, 1023)) {
+            stopAfterCommands(3, 1);
+            SurvivingReplica.Report before = runTool(N3, SurvivingReplica::check);
+            runTool(N3, survivor -> {
+                appendMembers(before, numbered);
+                return survivor.continueAlone("alice");
+            });
+            restart(N3);
+            if (protocol == Protocol.PAXOS && numbered == 1023) {
+                run(100);
+                assertThat(cluster.halted().get(N3)).hasMessageContaining("version 3 of the library");
+                cluster.options(options.libraryVersion(3).build()).crash(N3);
+                restart(N3);
+            }
+            assertThat(propose(N3, "after")).isEqualTo(21);
+        }
+    }
+
+    /** Lets it appear as if the group has had this number of members. */
+    private void appendMembers(SurvivingReplica.Report report, int numbered) throws IOException {
+        Membership now = report.members();
+        long index = report.last().index() + 1;
+        Membership next = new Membership(index, now.voters(), now.learners(), now.change(), now.members(), numbered);
+        Entry entry = new Entry(index, report.last().epoch(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(now, next));
+        Log.Batch batch = new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(entry), Optional.empty());
+        node(report.self()).storage().write(List.of(new Storage.GroupBatch(GROUP, batch)));
     }
 
     @Test
