@@ -11,11 +11,8 @@ import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -219,18 +216,9 @@ abstract class GroupCommand extends PrintingCommand {
 
         @Override
         int run(Admin admin) throws IOException {
-            Path partial = Path.of(file + ".partial");
-            try {
-                Backup backup;
-                try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
-                    backup = admin.backup(out).join();
-                    out.getFD().sync();
-                }
-                Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-                return print(file + " has the state up to entry " + backup.index(), backup);
-            } finally {
-                Files.deleteIfExists(partial);
-            }
+            Backup backup =
+                    new BackupFile(file).replace(out -> admin.backup(out).join());
+            return print(file + " has the state up to entry " + backup.index(), backup);
         }
     }
 }

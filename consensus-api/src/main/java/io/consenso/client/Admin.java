@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.BackupWriter;
 import io.consenso.runtime.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientReply;
@@ -22,7 +23,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.zip.CRC32C;
 
 /**
  * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like
@@ -129,8 +129,9 @@ public final class Admin {
     }
 
     /**
-     * Writes a backup that contains all commands that were acknowledged before this call. {@link Backup#restore} reads
-     * it. Does not close the stream. If the future fails, discard what was written and try again.
+     * Writes a backup that contains all commands that were acknowledged before this call, and the name of the group.
+     * {@link Backup#verify} and {@link Backup#restore} read it. Does not close the stream. If the future fails, discard
+     * what was written and try again.
      */
     public CompletableFuture<Backup> backup(OutputStream out) {
         return client.call(
@@ -144,13 +145,12 @@ public final class Admin {
     /** Copies a snapshot, one chunk after the other. */
     private final class Download {
         private final PeerId source;
-        private final OutputStream out;
+        private final BackupWriter writer;
         private final SnapshotRequest.Builder request;
-        private final CRC32C crc = new CRC32C();
         private final CompletableFuture<Backup> done = new CompletableFuture<>();
 
         Download(Calls.Answer taken, OutputStream out) {
-            this.out = out;
+            writer = new BackupWriter(out, client.group());
             source = taken.member();
             SnapshotChunk snapshot = taken.reply().getChunk();
             request = SnapshotRequest.newBuilder()
@@ -183,20 +183,16 @@ public final class Admin {
             if (chunk.getGone()) {
                 throw new IOException(source + " has replaced the snapshot during the backup; try again");
             }
-            Backup backup = new Backup(chunk.getIndex(), chunk.getLength(), chunk.getChecksum());
-            if (request.getOffset() == 0) {
-                backup.writeTo(out);
-            }
-            data.writeTo(out);
-            crc.update(data.asReadOnlyByteBuffer());
+            Backup snapshot = new Backup(chunk.getIndex(), chunk.getLength(), chunk.getChecksum());
+            writer.write(snapshot, data);
             request.setOffset(request.getOffset() + data.size());
             // The last request is for no data. It tells the member that the snapshot may be replaced.
             if (!data.isEmpty()) {
                 var unused = next();
-            } else if ((int) crc.getValue() == backup.checksum()) {
-                done.complete(backup);
             } else {
-                throw new IOException("the snapshot of " + source + " has a wrong checksum; try again");
+                done.complete(writer.finish(snapshot)
+                        .orElseThrow(() ->
+                                new IOException("the snapshot of " + source + " has a wrong checksum; try again")));
             }
         }
     }

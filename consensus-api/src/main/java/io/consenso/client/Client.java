@@ -164,6 +164,10 @@ public final class Client implements AutoCloseable {
         return identity().map(used -> new GroupPosition(used, index)).orElse(GroupPosition.ZERO);
     }
 
+    String group() {
+        return group;
+    }
+
     /** Returns the group and the history that this client uses. Empty until it has found a leader or has read the state. */
     public Optional<GroupIdentity> identity() {
         return routes.identity();

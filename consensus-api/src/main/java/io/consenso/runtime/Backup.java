@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
@@ -16,12 +17,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 
 /**
  * The header of a backup. The content of a snapshot follows it. {@code Admin.backup} writes backups.
@@ -31,8 +32,26 @@ import java.util.zip.CheckedInputStream;
  * @param checksum the CRC-32C of the content
  */
 public record Backup(long index, long length, int checksum) {
+    static final String DAMAGED = "the backup is damaged or incomplete";
+
     private static final long MAGIC = Bytes.ofUtf8("CNSOBAK1").toLong();
     private static final int FIELD_BYTES = 3 * Long.BYTES + Integer.BYTES;
+
+    /**
+     * What an intact backup contains.
+     *
+     * @param index the last log entry in it
+     * @param group the name of the group. Empty in a backup that f99a2ee3 has written
+     * @param identity the ids of the group and of its history. Empty if the group did not have version 3 of the library
+     */
+    public record Description(long index, Optional<String> group, Optional<GroupIdentity> identity) {
+        /** Throws {@link IllegalArgumentException} if the backup names another group. */
+        public void requireGroup(String name) {
+            if (group.isPresent() && !group.get().equals(name)) {
+                throw new IllegalArgumentException("the backup is of group '" + group.get() + "', not '" + name + "'");
+            }
+        }
+    }
 
     private Bytes fields() {
         return Bytes.wrap(ByteBuffer.allocate(FIELD_BYTES)
@@ -69,7 +88,11 @@ public record Backup(long index, long length, int checksum) {
      */
     public static Optional<GroupIdentity> identityOf(InputStream in) throws IOException {
         read(in);
-        SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
+        return identityIn(in);
+    }
+
+    private static Optional<GroupIdentity> identityIn(InputStream content) throws IOException {
+        SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(content);
         if (header == null) {
             throw new IOException("the backup is incomplete");
         }
@@ -77,14 +100,43 @@ public record Backup(long index, long length, int checksum) {
     }
 
     /**
+     * Reads a whole backup and checks its length and checksums. Does not close the stream.
+     *
+     * @throws IOException if this is not a backup, or it is damaged or cannot be read
+     */
+    public static Description verify(InputStream in) throws IOException {
+        Backup backup = read(in);
+        return backup.describe(new PushbackInputStream(in, BackupLabel.BYTES_MAX));
+    }
+
+    private Description describe(PushbackInputStream content) throws IOException {
+        Optional<String> group = BackupLabel.peek(content);
+        Content checked = new Content(content);
+        Optional<GroupIdentity> identity;
+        try {
+            identity = identityIn(checked);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException(DAMAGED, e);
+        }
+        checked.copyRestTo(OutputStream.nullOutputStream(), this);
+        return new Description(index, group, identity);
+    }
+
+    /**
      * Restores a backup into a storage that no node uses. Then start the replica as the only voter, with either
      * engine, and add the other members. The group keeps its id and begins a new {@linkplain GroupIdentity history}.
      *
+     * @throws IllegalArgumentException if the backup names another group. Nothing is written
      * @throws IllegalStateException if the storage has data of this group
      * @throws IOException if the backup is damaged or cannot be written. You can try again
      */
     public static Backup restore(InputStream in, Storage storage, String group, PeerId self) throws IOException {
         Backup backup = read(in);
+        PushbackInputStream content = new PushbackInputStream(in, BackupLabel.BYTES_MAX);
+        if (!BackupLabel.peek(content).orElse(group).equals(group)) {
+            // The name may only be damaged.
+            backup.describe(content).requireGroup(group);
+        }
         Bytes marker =
                 Bytes.wrap(RuntimeState.newBuilder().setRestored(true).build().toByteArray());
         storage.reuseGroup(group, () -> marker);
@@ -98,13 +150,43 @@ public record Backup(long index, long length, int checksum) {
                 group, new Log.Batch(Optional.of(marker), OptionalLong.empty(), List.of(), Optional.empty()))));
         try (SnapshotStore.Writing writing =
                 snapshots.create(new SnapshotMeta(backup.index(), 1, Membership.of(List.of(self))))) {
-            CRC32C crc = new CRC32C();
-            long copied = new CheckedInputStream(in, crc).transferTo(writing.out());
-            if (copied != backup.length() || (int) crc.getValue() != backup.checksum()) {
-                throw new IOException("the backup is damaged or incomplete");
-            }
+            new Content(content).copyRestTo(writing.out(), backup);
             writing.commit();
         }
         return backup;
+    }
+
+    /** Counts the bytes that are read, and computes their checksum. */
+    private static final class Content extends InputStream {
+        private final InputStream in;
+        private final CRC32C crc = new CRC32C();
+        private long length;
+
+        Content(InputStream in) {
+            this.in = in;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int bytesMax) throws IOException {
+            int bytes = in.read(target, offset, bytesMax);
+            if (bytes > 0) {
+                crc.update(target, offset, bytes);
+                length += bytes;
+            }
+            return bytes;
+        }
+
+        void copyRestTo(OutputStream out, Backup expected) throws IOException {
+            transferTo(out);
+            if (length != expected.length() || (int) crc.getValue() != expected.checksum()) {
+                throw new IOException(DAMAGED);
+            }
+        }
     }
 }

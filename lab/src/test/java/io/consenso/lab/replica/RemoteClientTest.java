@@ -231,6 +231,11 @@ class RemoteClientTest extends ReplicaTest {
                                 Backup.restore(new ByteArrayInputStream(damaged), storage, GROUP, cluster.peer(1)))
                         .isInstanceOf(IOException.class);
             }
+            assertThatThrownBy(
+                            () -> Backup.restore(new ByteArrayInputStream(backup), storage, "other", cluster.peer(1)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessage("the backup is of group 'default', not 'other'");
+            assertThat(storage.log("other").hardState()).isEmpty();
             Backup.restore(new ByteArrayInputStream(backup), storage, GROUP, cluster.peer(1));
             return storage;
         } catch (IOException e) {
