@@ -4,21 +4,52 @@ package io.consenso.storage.rocksdb;
 
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** What tools do with the directory of a node that is not running. */
 final class ClosedDirectory {
+    /** The files and directories that hold the data. */
+    static final List<String> PARTS = List.of("STORAGE", "log", "snapshots", "MARK");
+
     private ClosedDirectory() {}
 
     /** Returns the identity of a directory that needs no migration. */
     static Identity identity(Path directory) throws IOException {
+        requireStorage(directory);
         Identity found = Identity.read(directory)
                 .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
         requireMigrated(directory, found);
         return found;
+    }
+
+    /** Throws unless the directory has been a storage. It may be damaged. */
+    static void requireStorage(Path directory) throws IOException {
+        if (isMissing(directory)
+                || !Files.isDirectory(directory)
+                || (isMissing(directory.resolve("STORAGE")) && isMissing(directory.resolve("MARK")))) {
+            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "it is not the directory of a node");
+        }
+    }
+
+    /** Returns whether the file does not exist. Throws if that is unknown, for example for lack of permission. */
+    static boolean isMissing(Path file) throws IOException {
+        try {
+            file.getFileSystem().provider().checkAccess(file);
+            return false;
+        } catch (NoSuchFileException e) {
+            return true;
+        } catch (FileSystemException e) {
+            Path parent = file.getParent();
+            if (parent != null && (isMissing(parent) || !Files.isDirectory(parent))) {
+                return true;
+            }
+            throw e;
+        }
     }
 
     private static void requireMigrated(Path directory, Identity found) throws UnusableStorageException {
@@ -29,18 +60,14 @@ final class ClosedDirectory {
 
     /** See {@link RocksStorage#requireClosed}. */
     static void require(Path directory) throws IOException {
-        if (!Files.exists(directory.resolve("STORAGE")) && !Files.exists(directory.resolve("MARK"))) {
-            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "it is not the directory of a node");
-        }
-        DirectoryLock.acquire(directory).close();
-        Optional<Identity> found;
         try {
-            found = Identity.read(directory);
-        } catch (UnusableStorageException damaged) {
-            return;
-        }
-        if (found.isPresent()) {
-            requireMigrated(directory, found.get());
+            requireStorage(directory);
+            DirectoryLock.acquireForReading(directory).close();
+            identity(directory);
+        } catch (IOException e) {
+            if (!Diagnosis.isDamage(e)) {
+                throw UnusableStorageException.of(directory, e);
+            }
         }
     }
 
@@ -48,13 +75,22 @@ final class ClosedDirectory {
     @SuppressWarnings("try") // the lock is only held
     static Path moveAside(Path directory) throws IOException {
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
-            Path aside = Files.createDirectory(directory.resolve("damaged-" + System.currentTimeMillis()));
-            for (String name : List.of("STORAGE", "log", "snapshots", "MARK")) {
-                if (Files.exists(directory.resolve(name))) {
-                    Files.move(directory.resolve(name), aside.resolve(name));
+            Path aside = createAside(directory);
+            for (String name : PARTS) {
+                if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                    // While MARK is the last to go, a crash leaves a directory that is refused.
+                    DurableFiles.rename(directory.resolve(name), aside.resolve(name));
+                    DurableFiles.syncDirectory(directory);
                 }
             }
             return aside;
         }
+    }
+
+    /** Creates a new subdirectory for damaged data. */
+    static Path createAside(Path directory) throws IOException {
+        Path aside = Files.createDirectory(directory.resolve("damaged-" + System.currentTimeMillis()));
+        DurableFiles.syncDirectory(directory);
+        return aside;
     }
 }

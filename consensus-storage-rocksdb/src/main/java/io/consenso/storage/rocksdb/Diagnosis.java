@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
+import io.consenso.storage.rocksdb.migration.MigrationException;
 import java.io.FileNotFoundException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -52,6 +53,9 @@ final class Diagnosis {
 
     private static Optional<Kind> ownKind(Throwable failure) {
         if (failure instanceof UnusableStorageException known) {
+            return Optional.of(known.kind());
+        }
+        if (failure instanceof MigrationException known) {
             return Optional.of(known.kind());
         }
         if (failure instanceof DamagedRecordException) {

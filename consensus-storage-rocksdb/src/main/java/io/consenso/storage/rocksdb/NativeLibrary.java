@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Properties;
+import org.rocksdb.DBOptions;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
@@ -18,6 +21,50 @@ final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
     private NativeLibrary() {}
+
+    /** Loads the library, and checks that it has the options that {@link Database} sets. Call this before any write. */
+    static void require(Path directory) throws UnusableStorageException {
+        require(directory, "max_manifest_space_amp_pct");
+    }
+
+    static void require(Path directory, String option) throws UnusableStorageException {
+        boolean hasOption;
+        try {
+            load();
+            hasOption = knows(option);
+        } catch (RuntimeException | LinkageError e) {
+            throw notLoaded(directory, e);
+        }
+        if (!hasOption) {
+            throw new UnusableStorageException(
+                    Kind.WRONG_ROCKSDB,
+                    directory,
+                    "the class path has RocksDB " + RocksDB.rocksdbVersion() + ", which is too old: it lacks "
+                            + option);
+        }
+    }
+
+    private static boolean knows(String option) {
+        Properties options = new Properties();
+        options.setProperty(option, "0");
+        try (DBOptions parsed = DBOptions.getDBOptionsFromProps(options)) {
+            return parsed != null;
+        }
+    }
+
+    static UnusableStorageException notLoaded(Path directory, Throwable failure) {
+        String problem = "the native library of RocksDB cannot be loaded: " + failure;
+        // The dynamic linker says this about a file system that is mounted with noexec.
+        Kind kind = problem.contains("failed to map segment") ? Kind.NOT_PERMITTED : Diagnosis.kind(failure);
+        if (kind == Kind.IO_ERROR && !(failure.getCause() instanceof IOException)) {
+            return new UnusableStorageException(Kind.WRONG_ROCKSDB, directory, problem, failure);
+        }
+        return new UnusableStorageException(
+                kind,
+                directory,
+                problem + "; it is unpacked into java.io.tmpdir, or ROCKSDB_SHAREDLIB_DIR if set",
+                failure);
+    }
 
     static void load() {
         // In this directory, the file has a fixed name, and the next process replaces it.

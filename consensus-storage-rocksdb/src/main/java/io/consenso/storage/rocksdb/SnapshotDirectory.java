@@ -11,12 +11,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotDirectory implements SnapshotStore, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
-    private static final String SUFFIX = ".snapshot";
 
     private final Path directory;
     private final SnapshotOwner owner;
@@ -50,20 +46,37 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
      * @throws IOException if the directory cannot be read. A damaged snapshot is reported later, by {@link #latest}
      */
     SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, DiskReserve reserve) throws IOException {
+        this(directory, owner, log, reserve, false);
+    }
+
+    private SnapshotDirectory(Path directory, SnapshotOwner owner, LogView log, DiskReserve reserve, boolean isClosed)
+            throws IOException {
         this.owner = owner;
         this.directory = directory;
         this.log = log;
         this.reserve = reserve;
-        if (Files.isDirectory(directory)) {
-            if (Files.exists(installFile())) {
-                // The process was killed, and the name of the newest snapshot may not be durable yet.
-                DurableFiles.syncParent(installFile());
-                Files.delete(installFile());
+        this.isClosed = isClosed;
+        if (!ClosedDirectory.isMissing(directory) && Files.isDirectory(directory)) {
+            if (!isClosed) {
+                deleteUnfinished();
             }
-            Files.deleteIfExists(createFile());
             load();
             deleteOutdatedFetch();
         }
+    }
+
+    /** Finds the newest snapshot, for reading. The result is closed, so it never writes or deletes a file. */
+    static SnapshotDirectory readOnly(Path directory, SnapshotOwner owner, LogView log) throws IOException {
+        return new SnapshotDirectory(directory, owner, log, DiskReserve.of(directory, 0), true);
+    }
+
+    private void deleteUnfinished() throws IOException {
+        if (Files.exists(installFile())) {
+            // The process was killed, and the name of the newest snapshot may not be durable yet.
+            DurableFiles.syncParent(installFile());
+            Files.delete(installFile());
+        }
+        Files.deleteIfExists(createFile());
     }
 
     SnapshotOwner owner() {
@@ -91,7 +104,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
     }
 
     private void load() throws IOException {
-        List<Path> paths = paths();
+        List<Path> paths = SnapshotNames.newestFirst(directory);
         for (int i = 0; i < paths.size() && newest == null; i++) {
             try {
                 SnapshotFile file = SnapshotFile.read(owner, paths.get(i));
@@ -107,9 +120,8 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
                 }
             }
         }
-        if (newest != null) {
-            StoredSnapshot snapshot = newest;
-            paths.stream().filter(path -> isBelow(path, snapshot)).forEach(SnapshotDirectory::delete);
+        if (newest != null && !isClosed) {
+            paths.subList(paths.indexOf(newest.file.path()) + 1, paths.size()).forEach(SnapshotDirectory::delete);
         }
     }
 
@@ -127,23 +139,6 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
             damage = null;
             newest = candidate;
         }
-    }
-
-    private static boolean isBelow(Path path, StoredSnapshot snapshot) {
-        return path.getFileName()
-                        .toString()
-                        .compareTo(snapshot.file.path().getFileName().toString())
-                < 0;
-    }
-
-    /** Returns the files of all snapshots, newest first. Names are padded with zeros, so they sort by position. */
-    private List<Path> paths() throws IOException {
-        List<Path> paths = new ArrayList<>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-            found.forEach(paths::add);
-        }
-        paths.sort(Comparator.reverseOrder());
-        return paths;
     }
 
     @Override
@@ -190,7 +185,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
     }
 
     private static RandomAccessFile openFile(SnapshotFile file) throws IOException {
-        return new RandomAccessFile(file.path().toFile(), "r");
+        return SnapshotNames.open(file.path());
     }
 
     @Override
@@ -275,7 +270,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
             Files.delete(complete);
             return;
         }
-        Path path = directory.resolve(String.format("%020d-%020d%s", meta.index(), meta.epoch(), SUFFIX));
+        Path path = directory.resolve(SnapshotNames.of(meta));
         // Read the file before the rename: if reading failed afterwards, memory and disk would differ.
         SnapshotFile unnamed = SnapshotFile.read(owner, complete);
         StoredSnapshot installed = new StoredSnapshot(new SnapshotFile(path, unnamed.stored(), unnamed.contentAt()));
@@ -284,7 +279,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
         newest = installed;
         damage = null;
         delete(installFile());
-        for (Path other : paths()) {
+        for (Path other : SnapshotNames.newestFirst(directory)) {
             if (!other.equals(path)) {
                 delete(other);
             }

@@ -6,6 +6,8 @@ import io.consenso.PeerId;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.migration.Migration;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -49,21 +51,68 @@ final class StorageOpening {
 
     /** Locks the directory, and reads and checks its log. Adds what must be closed to the resources. */
     Opened open(Resources resources) throws IOException {
-        resources.add(DirectoryLock.acquire(directory));
-        Identity found = identify();
-        Mark mark = Mark.open(directory, found.storageId());
-        Database database = resources.add(openDatabase(found));
-        LogTable table = new LogTable(database);
-        List<Segment> segments = SegmentPool.list(journal());
-        Recovery recovery = new Recovery(directory, found, database, table);
-        return new Opened(found, mark, database, table, segments, recover(recovery, segments, mark));
-    }
-
-    private Recovery.Found recover(Recovery recovery, List<Segment> segments, Mark mark) throws IOException {
         try {
-            return recovery.read(segments, mark.sequence());
+            NativeLibrary.require(directory);
+            resources.add(DirectoryLock.acquire(directory));
+            requireLinkTargets();
+            Identity found = identify();
+            Mark mark = resources.add(Mark.open(directory, found.storageId()));
+            Database database = resources.add(openDatabase(found));
+            LogTable table = new LogTable(database);
+            List<Segment> segments = SegmentPool.list(journal());
+            requireWritable(segments);
+            Recovery.Found journal = new Recovery(directory, found, database, table).read(segments, mark.sequence());
+            if (options.fsync()) {
+                FoundFiles.sync(directory, segments, journal, mark);
+            }
+            return new Opened(found, mark, database, table, segments, journal);
+        } catch (ClosedByInterruptException e) {
+            throw e;
         } catch (IOException e) {
             throw UnusableStorageException.of(directory, e);
+        }
+    }
+
+    /**
+     * Reads and checks the log as {@link #open} does, but changes no file. Call this with the directory's lock held. Adds
+     * what must be closed to the resources.
+     */
+    LogTable read(Identity identity, Resources resources) throws IOException {
+        requireLinkTargets();
+        if (identity.incarnation() == 0) {
+            FirstStart.requireUnfinished(directory, journal(), identity);
+            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "no node has completed a start with it");
+        }
+        if (new Migration(directory, identity.storageId()).isUnfinished()) {
+            throw new UnusableStorageException(Kind.NEEDS_MIGRATION, directory, "its migration was interrupted");
+        }
+        long acknowledged = Mark.read(directory, identity.storageId());
+        Database database = resources.add(readDatabase(directory));
+        LogTable table = new LogTable(database);
+        List<Segment> segments = ClosedDirectory.isMissing(journal()) ? List.of() : SegmentPool.list(journal());
+        JournalRecord last = new Recovery(directory, identity, database, table)
+                .read(segments, acknowledged)
+                .last();
+        if (last != null) {
+            table.apply(last.sequence(), last.changes(last.content(new SegmentReader(0))));
+        }
+        return table;
+    }
+
+    /** The data behind a link without a target is not lost if its volume is only not mounted. */
+    private void requireLinkTargets() throws IOException {
+        for (Path part : List.of(log, journal(), rocks(directory), directory.resolve("snapshots"))) {
+            if (Files.isSymbolicLink(part) && ClosedDirectory.isMissing(part)) {
+                throw new UnusableStorageException(
+                        Kind.NO_STORAGE, directory, "the target of the link " + part + " does not exist");
+            }
+        }
+    }
+
+    /** A spare file of another user would halt the node much later, when the journal reaches it. */
+    private static void requireWritable(List<Segment> segments) throws IOException {
+        for (Segment segment : segments) {
+            segment.path().getFileSystem().provider().checkAccess(segment.path(), AccessMode.WRITE);
         }
     }
 
@@ -82,6 +131,7 @@ final class StorageOpening {
         check("cluster", options.cluster(), identity.clusterId());
         check("peer", self.value(), identity.self().value());
         if (identity.incarnation() == 0) {
+            FirstStart.requireUnfinished(directory, journal(), identity);
             return startOver(identity);
         }
         Migration migration = new Migration(directory, identity.storageId());
@@ -93,7 +143,6 @@ final class StorageOpening {
     }
 
     private void migrate(Migration migration, Identity old) throws UnusableStorageException {
-        NativeLibrary.load();
         RocksOptions durable = options.toBuilder().fsync(true).build();
         try {
             migration.run(old.incarnation(), copy -> RocksStorage.create(copy, old, durable));
@@ -136,29 +185,54 @@ final class StorageOpening {
         return log.resolve("journal");
     }
 
+    private static Path rocks(Path directory) {
+        return directory.resolve("log").resolve("rocksdb");
+    }
+
     /** Opens the database, or creates it if the incarnation is 0. */
     private Database openDatabase(Identity identity) throws IOException {
         boolean isNew = identity.incarnation() == 0;
-        Path rocks = log.resolve("rocksdb");
-        if (!isNew && !Files.exists(rocks.resolve("CURRENT"))) {
-            throw new UnusableStorageException(directory, "its log is missing, although the storage has been in use");
+        if (!isNew) {
+            requireManifest(directory);
         }
-        DurableFiles.createDirectories(rocks);
+        DurableFiles.createDirectories(rocks(directory));
         DurableFiles.createDirectories(journal());
-        if (!isNew
-                && RecordFile.manifest(rocks).filter(RecordFile::hangsRocksDb).isPresent()) {
-            throw new UnusableStorageException(directory, "the manifest of RocksDB is damaged");
-        }
         try {
-            Database database = Database.open(rocks, options, isNew);
+            Database database = Database.open(rocks(directory), options, isNew);
             if (isNew) {
                 begin(database, identity);
             }
             return database;
         } catch (RocksDBException e) {
-            throw new UnusableStorageException(
-                    Diagnosis.kind(e), directory, "RocksDB refuses its log: " + e.getMessage(), e);
+            throw refused(directory, e);
         }
+    }
+
+    /** Opens the database for reading. */
+    static Database readDatabase(Path directory) throws IOException {
+        NativeLibrary.require(directory);
+        requireManifest(directory);
+        try {
+            return Database.openReadOnly(rocks(directory), RocksOptions.defaults());
+        } catch (RocksDBException e) {
+            throw refused(directory, e);
+        }
+    }
+
+    private static void requireManifest(Path directory) throws IOException {
+        if (ClosedDirectory.isMissing(rocks(directory).resolve("CURRENT"))) {
+            throw new UnusableStorageException(directory, "its log is missing, although the storage has been in use");
+        }
+        if (RecordFile.manifest(rocks(directory))
+                .filter(found -> !found.hangsRocksDb())
+                .isEmpty()) {
+            throw new UnusableStorageException(directory, "the manifest of RocksDB is damaged or missing");
+        }
+    }
+
+    private static UnusableStorageException refused(Path directory, RocksDBException e) {
+        return new UnusableStorageException(
+                Diagnosis.kind(e), directory, "RocksDB refuses its log: " + e.getMessage(), e);
     }
 
     private static void begin(Database database, Identity identity) throws IOException, RocksDBException {

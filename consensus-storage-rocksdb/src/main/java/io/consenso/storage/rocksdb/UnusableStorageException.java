@@ -26,8 +26,9 @@ public final class UnusableStorageException extends IOException {
         /** A later build wrote the directory, in a format that this build does not know. */
         TOO_NEW("A newer build of Consenso wrote it. Use that build or a later one."),
 
-        /** The directory has an older format, and a tool does not migrate it. */
-        NEEDS_MIGRATION("Start its node with this build to migrate it, or use the tools of the old build."),
+        /** The directory has an older format. A tool does not migrate it, or something prevents the migration. */
+        NEEDS_MIGRATION("Start its node with this build to migrate it. "
+                + "If that finds damage, move all of the directory away and replace the disk."),
 
         /** A node or a tool has the directory open. */
         IN_USE("Stop the node or the tool that uses it, or choose another directory."),

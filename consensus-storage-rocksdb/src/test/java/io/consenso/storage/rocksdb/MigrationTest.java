@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,9 @@ final class MigrationTest {
     @Test
     void createsADirectoryAgainWhoseCreationWasInterrupted() throws IOException {
         new Identity(1, "default", SELF, 42, 0).write(directory);
+        assertRefused("STORAGE is an older copy");
+        DurableFiles.deleteTree(directory.resolve("snapshots"));
+        Files.delete(directory.resolve("MARK"));
         try (RocksStorage storage = RocksStorage.open(directory, SELF, OPTIONS)) {
             assertThat(storage.groups()).isEmpty();
         }
@@ -118,7 +122,7 @@ final class MigrationTest {
     void refusesALogOnAnotherDisk(@TempDir Path elsewhere) throws IOException {
         Path moved = Files.move(directory.resolve("log"), elsewhere.resolve("log"));
         Files.createSymbolicLink(directory.resolve("log"), moved);
-        assertRefused("'log' is a link or a mount point");
+        assertRefused(Kind.NEEDS_MIGRATION, "'log' is a link or a mount point");
     }
 
     @Test
@@ -128,7 +132,7 @@ final class MigrationTest {
         try (RocksDB old = RocksDB.open(directory.resolve("log").toString())) {
             old.put(key, Sealed.seal(key, GroupNames.encode("client/42")));
         }
-        assertRefused("the name of group 'client/42' is reserved");
+        assertRefused(Kind.NEEDS_MIGRATION, "the name of group 'client/42' is reserved");
     }
 
     @Test
@@ -144,12 +148,16 @@ final class MigrationTest {
     }
 
     private void assertRefused(String reason) throws IOException {
-        assertRefused(() -> RocksStorage.open(directory, SELF, OPTIONS), reason);
+        assertRefused(Kind.DAMAGED, reason);
     }
 
-    private void assertRefused(ThrowingCallable opening, String reason) throws IOException {
+    private void assertRefused(Kind kind, String reason) throws IOException {
+        assertRefused(() -> RocksStorage.open(directory, SELF, OPTIONS), reason, kind.advice());
+    }
+
+    private void assertRefused(ThrowingCallable opening, String... reasons) throws IOException {
         Map<String, Integer> before = files(directory);
-        assertThatThrownBy(opening).isInstanceOf(UnusableStorageException.class).hasMessageContaining(reason);
+        assertThatThrownBy(opening).isInstanceOf(UnusableStorageException.class).hasMessageContainingAll(reasons);
         assertThat(files(directory)).isEqualTo(before);
     }
 }

@@ -6,6 +6,7 @@ import io.consenso.Internal;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.DurableFiles;
+import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,7 +86,7 @@ public final class Migration {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         try {
             if (channel.tryLock() == null) {
-                throw new IOException("another process has it open");
+                throw new MigrationException(Kind.IN_USE, "another process has it open");
             }
             return channel;
         } catch (Throwable t) {
@@ -113,8 +114,10 @@ public final class Migration {
             Path part = directory.resolve(name);
             if (Files.isSymbolicLink(part)
                     || (Files.exists(part) && !Files.getFileStore(part).equals(Files.getFileStore(directory)))) {
-                throw new IOException("'" + name + "' is a link or a mount point; move its content into the directory "
-                        + "for this start");
+                throw new MigrationException(
+                        Kind.NEEDS_MIGRATION,
+                        "'" + name + "' is a link or a mount point; move its content into the directory "
+                                + "for this start");
             }
         }
     }
@@ -140,7 +143,8 @@ public final class Migration {
     /** No replica could start for this group, and after the commit the old build could not run it either. */
     private static void requireUsable(String group) throws IOException {
         if (group.startsWith(Transport.FROM_CLIENT) || group.startsWith(Transport.TO_CLIENT)) {
-            throw new IOException(
+            throw new MigrationException(
+                    Kind.NEEDS_MIGRATION,
                     "the name of group '" + group + "' is reserved for remote clients; with the old build, "
                             + "copy the state to a group with another name in new directories");
         }
@@ -152,6 +156,11 @@ public final class Migration {
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
+    }
+
+    /** Returns whether {@link #finish} has parts to move. Call this if {@code STORAGE} has the current format. */
+    public boolean isUnfinished() {
+        return PARTS.stream().anyMatch(name -> Files.exists(copy.resolve(name)));
     }
 
     /**

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb.migration;
 
 import static java.util.Objects.requireNonNull;
 
+import io.consenso.storage.rocksdb.RecordFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -66,15 +67,16 @@ final class OldDatabase implements Closeable {
      * @param acknowledged the sequence number that the database must reach
      */
     static OldDatabase open(Path directory, long acknowledged) throws IOException {
-        if (!Files.exists(directory.resolve("CURRENT"))) {
-            throw new IOException("its log is missing, although the storage has been in use");
+        if (Files.notExists(directory.resolve("CURRENT"))
+                || RecordFile.manifest(directory).isEmpty()) {
+            throw MigrationException.damaged("its log is missing, although the storage has been in use");
         }
         Exception damage;
         try {
             if (!TornTail.hangsRocksDb(directory)) {
                 return new OldDatabase(directory).reaching(acknowledged);
             }
-            damage = new IOException("a manifest or a write-ahead log is damaged");
+            damage = MigrationException.damaged("a manifest or a write-ahead log is damaged");
         } catch (RocksDBException e) {
             if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Corruption) {
                 throw refused(e);
@@ -106,8 +108,8 @@ final class OldDatabase implements Closeable {
         long latest = db.getLatestSequenceNumber();
         if (latest < acknowledged) {
             close();
-            throw new IOException("its log has lost acknowledged writes: it ends at " + latest + ", expected at least "
-                    + acknowledged);
+            throw MigrationException.damaged("its log has lost acknowledged writes: it ends at " + latest
+                    + ", expected at least " + acknowledged);
         }
         return this;
     }
@@ -172,7 +174,7 @@ final class OldDatabase implements Closeable {
             }
         }
         ByteBuffer fields = ByteBuffer.wrap(key);
-        throw new IOException("the record of group " + fields.getInt() + " at index " + fields.getLong()
+        throw MigrationException.damaged("the record of group " + fields.getInt() + " at index " + fields.getLong()
                 + " is damaged: checksum mismatch");
     }
 

@@ -55,7 +55,7 @@ final class OldLog implements Closeable {
     /** Returns RocksDB's sequence number of the last write that is known to have been acknowledged. */
     private static long readMark(Path directory, long storageId) throws IOException {
         Path path = directory.resolve("MARK");
-        byte[] file = Files.isRegularFile(path) ? Files.readAllBytes(path) : new byte[0];
+        byte[] file = Files.notExists(path) ? new byte[0] : Files.readAllBytes(path);
         long mark = -1;
         for (int at = 0; at <= MARK_SLOT_DISTANCE && at + MARK_SLOT_BYTES <= file.length; at += MARK_SLOT_DISTANCE) {
             ByteBuffer slot = ByteBuffer.wrap(file, at, MARK_SLOT_BYTES).slice();
@@ -66,22 +66,23 @@ final class OldLog implements Closeable {
             }
         }
         if (mark < 0) {
-            throw new IOException("its file MARK is missing, is damaged or belongs to another storage");
+            throw MigrationException.damaged("its file MARK is missing, is damaged or belongs to another storage");
         }
         return mark;
     }
 
     private void requireIdentity(long storageId, long incarnation) throws IOException {
-        ByteBuffer record = database.get(0, 0).orElseThrow(() -> new IOException("its log has no storage record"));
+        ByteBuffer record =
+                database.get(0, 0).orElseThrow(() -> MigrationException.damaged("its log has no storage record"));
         long foundId = record.getLong();
         long foundIncarnation = record.getLong();
         if (foundId != storageId) {
-            throw new IOException("expected the log of storage " + Long.toHexString(storageId) + ", found that of "
-                    + Long.toHexString(foundId));
+            throw MigrationException.damaged("expected the log of storage " + Long.toHexString(storageId)
+                    + ", found that of " + Long.toHexString(foundId));
         }
         // An opening wrote the next incarnation to the log first.
         if (foundIncarnation != incarnation && foundIncarnation != incarnation + 1) {
-            throw new IOException("expected the log of incarnation " + incarnation + ", found that of "
+            throw MigrationException.damaged("expected the log of incarnation " + incarnation + ", found that of "
                     + foundIncarnation + ": one of them is an older copy");
         }
     }
@@ -98,7 +99,8 @@ final class OldLog implements Closeable {
         // Groups are numbered from 1, and none is ever removed.
         int highest = Math.max(database.highestGroup(), groups.isEmpty() ? 0 : groups.get(groups.size() - 1).number);
         if (highest != groups.size()) {
-            throw new IOException("its log has " + highest + " groups, but the names of only " + groups.size());
+            throw MigrationException.damaged(
+                    "its log has " + highest + " groups, but the names of only " + groups.size());
         }
         return groups;
     }
@@ -123,7 +125,7 @@ final class OldLog implements Closeable {
         database.forEach(group.number(), group.floor().index() + 1, copying::add);
         copying.write(Optional.empty(), Optional.empty());
         if (copying.last != group.last() || copying.count != group.count()) {
-            throw new IOException("group '" + group.name() + "' has lost entries: expected " + group.count()
+            throw MigrationException.damaged("group '" + group.name() + "' has lost entries: expected " + group.count()
                     + " up to index " + group.last() + ", found " + copying.count + " up to index " + copying.last);
         }
     }

@@ -7,18 +7,16 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.SnapshotStore.Stored;
+import io.consenso.storage.rocksdb.SnapshotNames;
 import io.consenso.storage.rocksdb.migration.proto.OldSnapshotHeader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -46,7 +44,7 @@ final class OldSnapshots {
 
     private record Snapshot(Path path, Stored stored, long contentAt) {
         void writeContent(OutputStream out) throws IOException {
-            try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            try (RandomAccessFile file = SnapshotNames.open(path)) {
                 file.seek(contentAt);
                 byte[] buffer = new byte[64 << 10];
                 for (long left = stored.length(); left > 0; left -= buffer.length) {
@@ -98,26 +96,18 @@ final class OldSnapshots {
         }
         // If the file were put back after the commit, no build could read it.
         if (group.floor().index() > 0) {
-            throw new IOException("the snapshot of group '" + group.name() + "' with the entries up to "
+            throw MigrationException.damaged("the snapshot of group '" + group.name() + "' with the entries up to "
                     + group.floor().index() + " is missing in " + directory);
         }
     }
 
     private List<Path> newestFirst() throws IOException {
-        List<Path> paths = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.snapshot")) {
-                found.forEach(paths::add);
-            }
-        }
-        // The numbers in the names are padded with zeros.
-        paths.sort(Comparator.reverseOrder());
-        return paths;
+        return Files.notExists(directory) ? List.of() : SnapshotNames.newestFirst(directory);
     }
 
     /** Reads the whole file and checks it. */
     private Snapshot read(Path path) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+        try (RandomAccessFile file = SnapshotNames.open(path)) {
             byte[] prefix = bytesAt(file, 0, PREFIX);
             int headerLength = ByteBuffer.wrap(prefix).getInt(START.length);
             require(
@@ -171,7 +161,7 @@ final class OldSnapshots {
 
     private static void require(boolean condition, String problem) throws IOException {
         if (!condition) {
-            throw new IOException(problem);
+            throw MigrationException.damaged(problem);
         }
     }
 }

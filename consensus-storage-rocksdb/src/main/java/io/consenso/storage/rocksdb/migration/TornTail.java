@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.migration;
 
+import io.consenso.storage.rocksdb.DurableFiles;
 import io.consenso.storage.rocksdb.RecordFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -99,7 +100,7 @@ final class TornTail {
                 torn.length);
         try (RandomAccessFile content = new RandomAccessFile(file.path().toFile(), "rw")) {
             content.setLength(file.goodEnd());
-            content.getFD().sync();
+            DurableFiles.sync(content.getFD(), file.path());
         }
     }
 
@@ -108,7 +109,7 @@ final class TornTail {
         try (RandomAccessFile content = new RandomAccessFile(file.path().toFile(), "rw")) {
             content.seek(file.goodEnd());
             content.write(torn);
-            content.getFD().sync();
+            DurableFiles.sync(content.getFD(), file.path());
         }
     }
 }
