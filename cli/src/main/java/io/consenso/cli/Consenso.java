@@ -33,7 +33,7 @@ import picocli.CommandLine.Model.OptionSpec;
             DirectoryCommand.Restore.class,
             DirectoryCommand.Verify.class,
             DirectoryCommand.Dump.class,
-            DirectoryCommand.Repair.class,
+            RepairCommand.class,
             RecoverCommand.class,
             AutoComplete.GenerateCompletion.class
         },

@@ -7,6 +7,8 @@ import io.consenso.PeerId;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -30,14 +33,6 @@ abstract class DirectoryCommand extends PrintingCommand {
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "The directory of the node.")
     Path data;
 
-    record GroupRow(String group, String engine, long snapshot, long lastEntry) {
-        @Override
-        public String toString() {
-            return group + " (" + engine + "): no damage; snapshot up to entry " + snapshot + ", log up to entry "
-                    + lastEntry;
-        }
-    }
-
     RocksStorage openWith(String group) throws IOException {
         RocksStorage.requireClosed(data);
         RocksStorage storage = RocksStorage.openExisting(data);
@@ -47,24 +42,6 @@ abstract class DirectoryCommand extends PrintingCommand {
             throw new IllegalArgumentException(data + " has the groups " + groups + ", not '" + group + "'");
         }
         return storage;
-    }
-
-    /** Reads everything. Throws if something is damaged. */
-    List<GroupRow> verify() throws IOException {
-        List<GroupRow> rows = new ArrayList<>();
-        try (RocksStorage storage = RocksStorage.openExisting(data)) {
-            for (String name : storage.groups()) {
-                StoredGroup group = new StoredGroup(storage, name);
-                group.verify();
-                long snapshot = storage.snapshots(name)
-                        .latest()
-                        .map(stored -> stored.meta().index())
-                        .orElse(0L);
-                rows.add(new GroupRow(
-                        name, group.engine(), snapshot, storage.log(name).lastIndex()));
-            }
-        }
-        return rows;
     }
 
     @NullUnmarked // picocli fills the fields
@@ -103,13 +80,59 @@ abstract class DirectoryCommand extends PrintingCommand {
         }
     }
 
+    @NullUnmarked // the damage is null in JSON
     @Command(name = "verify", description = "Offline: checks all logs and snapshots of a directory.")
     static final class Verify extends DirectoryCommand {
+        private static final String ADVICE = "A node fetches the damaged data from the other members when it runs. "
+                + "If there are none, or if a replica halts, run 'consenso repair'.";
+
+        record GroupRow(String group, String engine, long snapshot, long lastEntry, String damage) {
+            @Override
+            public String toString() {
+                return group + " (" + engine + "): "
+                        + (damage != null
+                                ? "DAMAGED: " + damage
+                                : "no damage; snapshot up to entry " + snapshot + ", log up to entry " + lastEntry);
+            }
+        }
+
         @Override
         public Integer call() throws IOException {
-            RocksStorage.requireClosed(data);
-            List<GroupRow> rows = verify();
-            return print(rows.stream().map(GroupRow::toString).collect(Collectors.joining("\n")), rows);
+            List<GroupRow> rows = new ArrayList<>();
+            try (Progress progress = new Progress("reading " + data);
+                    ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
+                for (String group : storage.groups()) {
+                    progress.step("checking group " + group);
+                    rows.add(verify(storage, group));
+                }
+            }
+            String text = rows.isEmpty()
+                    ? "no groups"
+                    : rows.stream().map(GroupRow::toString).collect(Collectors.joining("\n"));
+            boolean isDamaged = rows.stream().anyMatch(row -> row.damage() != null);
+            print(isDamaged ? text + "\n" + ADVICE : text, rows);
+            return isDamaged ? Consenso.FAILED : 0;
+        }
+
+        private static GroupRow verify(ReadOnlyStorage storage, String group) throws IOException {
+            Optional<Storage.Damage> damage = storage.verify(group);
+            long snapshot = damage.filter(Storage.Damage::isInSnapshot).isPresent()
+                    ? 0
+                    : storage.snapshots(group)
+                            .latest()
+                            .map(stored -> stored.meta().index())
+                            .orElse(0L);
+            StoredGroup stored = new StoredGroup(storage, group);
+            if (damage.isEmpty()) {
+                // The checksums are right. This also decodes the commands.
+                stored.forEach(0, content -> {});
+            }
+            return new GroupRow(
+                    group,
+                    stored.engine(),
+                    snapshot,
+                    storage.log(group).lastIndex(),
+                    damage.map(Storage.Damage::cause).orElse(null));
         }
     }
 
@@ -128,10 +151,17 @@ abstract class DirectoryCommand extends PrintingCommand {
 
         @Override
         public Integer call() throws IOException {
-            try (RocksStorage storage = openWith(group)) {
+            try (ReadOnlyStorage storage = open()) {
                 new StoredGroup(storage, group).forEach(from, this::printEntry);
             }
             return 0;
+        }
+
+        @SuppressWarnings("try") // the progress is only closed
+        private ReadOnlyStorage open() throws IOException {
+            try (Progress progress = new Progress("reading " + data)) {
+                return ReadOnlyStorage.open(data);
+            }
         }
 
         private void printEntry(StoredGroup.Content content) {
@@ -154,40 +184,6 @@ abstract class DirectoryCommand extends PrintingCommand {
                     .mapToObj(code ->
                             code >= ' ' && code <= '~' ? Character.toString(code) : String.format("\\x%02x", code))
                     .collect(Collectors.joining("", "\"", value.length() > SHOWN_BYTES ? "\"..." : "\""));
-        }
-    }
-
-    /** Never removes single records: the replica would forget what it has confirmed, and would still vote. */
-    @NullUnmarked // picocli fills the fields
-    @Command(
-            name = "repair",
-            description = "Offline: moves damaged data aside, so that the node can get it again from its groups.")
-    static final class Repair extends DirectoryCommand {
-        @Option(names = "--yes", description = "Moves the data. Without it, nothing changes.")
-        private boolean yes;
-
-        record Result(String damage, String movedTo) {}
-
-        @Override
-        public Integer call() throws IOException {
-            RocksStorage.requireClosed(data);
-            try {
-                verify();
-                return print("no damage", new Result(null, null));
-            } catch (IOException damage) {
-                if (yes) {
-                    Path aside = RocksStorage.moveAside(data);
-                    return print(
-                            "Moved the data to " + aside
-                                    + ". Start the node, then run replace-disk for each of its groups.",
-                            new Result(damage.getMessage(), aside.toString()));
-                }
-                print(
-                        damage.getMessage()
-                                + "\nNothing has changed. If the other members work, repeat the command with --yes.",
-                        new Result(damage.getMessage(), null));
-                return Consenso.FAILED;
-            }
         }
     }
 }

@@ -1,0 +1,64 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import io.consenso.Bytes;
+import io.consenso.Internal;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.spi.Entry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a damaged directory still says about its groups and their members. A newer record may be lost, so this serves an
+ * operator, never a replica.
+ *
+ * @param self the owner, unless the identity file is damaged
+ * @param groups the groups that were found and were not removed
+ * @param isComplete whether there are no other groups
+ */
+@Internal
+public record Remains(Optional<PeerId> self, List<Group> groups, boolean isComplete) {
+    /** Copies the list. */
+    public Remains {
+        groups = List.copyOf(groups);
+    }
+
+    /**
+     * What was found of one group.
+     *
+     * @param name its name
+     * @param hardState the last hard state that can be read
+     * @param isCompacted whether entries were replaced by a snapshot
+     * @param snapshot the header of the newest snapshot, if it can be read
+     * @param membershipEntries the entries that change the members and can be read, in order
+     */
+    public record Group(
+            String name,
+            Optional<Bytes> hardState,
+            boolean isCompacted,
+            Optional<SnapshotMeta> snapshot,
+            List<Entry> membershipEntries) {
+        /** Copies the list. */
+        public Group {
+            membershipEntries = List.copyOf(membershipEntries);
+        }
+    }
+
+    /**
+     * Reads every record that is intact, and changes no file.
+     *
+     * @throws UnusableStorageException if something cannot be read for another reason than damage
+     */
+    public static Remains read(Path directory) throws IOException {
+        try (Resources resources = new Resources()) {
+            resources.add(DirectoryLock.acquireForReading(directory));
+            return new RemainsReading(directory).run(resources);
+        } catch (IOException e) {
+            throw UnusableStorageException.of(directory, e);
+        }
+    }
+}

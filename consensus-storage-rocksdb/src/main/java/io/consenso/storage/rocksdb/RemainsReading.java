@@ -1,0 +1,231 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import io.consenso.Bytes;
+import io.consenso.LogPosition;
+import io.consenso.SnapshotMeta;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the {@link Remains} of a directory from RocksDB, the journal and the snapshots. Skips what is damaged. */
+final class RemainsReading {
+    private final Path directory;
+    private final Map<Integer, Found> groups = new TreeMap<>();
+    private final SegmentReader reader = new SegmentReader(256 << 10);
+    private @Nullable Identity identity;
+    private long storageId;
+
+    /** The first record of the journal that RocksDB does not replace. */
+    private long from = 1;
+
+    /** Whether the names of the oldest groups were read. A later group is only missed if nothing of it is left. */
+    private boolean hasBeginning;
+
+    private static final class Found {
+        private final TreeMap<Long, Entry> membershipEntries = new TreeMap<>();
+        private byte @Nullable [] name;
+        private @Nullable Bytes hardState;
+        private @Nullable SnapshotMeta snapshot;
+        private boolean isCompacted;
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    RemainsReading(Path directory) {
+        this.directory = directory;
+    }
+
+    Remains run(Resources resources) throws IOException {
+        tolerate(() -> identity = Identity.read(directory).orElse(null));
+        storageId = identity != null ? identity.storageId() : storageIdInMark();
+        tolerate(() -> readDatabase(resources.add(StorageOpening.readDatabase(directory))));
+        boolean isComplete = tolerate(this::readJournal) && hasBeginning;
+        readSnapshots();
+        List<Remains.Group> named = new ArrayList<>();
+        for (Found found : groups.values()) {
+            byte[] name = found.name;
+            isComplete &= name != null;
+            if (name != null && !GroupNames.isRemoved(name)) {
+                named.add(new Remains.Group(
+                        GroupNames.decode(name),
+                        Optional.ofNullable(found.hardState),
+                        found.isCompacted,
+                        Optional.ofNullable(found.snapshot),
+                        List.copyOf(found.membershipEntries.values())));
+            }
+        }
+        named.sort(Comparator.comparing(Remains.Group::name));
+        return new Remains(Optional.ofNullable(identity).map(Identity::self), named, isComplete);
+    }
+
+    /** Runs a step until it finds damage. Returns whether it found none. */
+    private static boolean tolerate(Step step) throws IOException {
+        try {
+            step.run();
+            return true;
+        } catch (IOException e) {
+            if (!Diagnosis.isDamage(e)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private Found group(int number) {
+        return groups.computeIfAbsent(number, ignored -> new Found());
+    }
+
+    /** If this id is damaged too, no record of the journal matches it. */
+    private long storageIdInMark() throws IOException {
+        if (ClosedDirectory.isMissing(directory.resolve("MARK"))) {
+            return 0;
+        }
+        try (InputStream in = Files.newInputStream(directory.resolve("MARK"))) {
+            return ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(Long.BYTES), Long.BYTES))
+                    .getLong();
+        }
+    }
+
+    private void readDatabase(Database database) throws IOException {
+        byte[] value = database.get(StorageRecord.key());
+        StorageRecord stored = value == null ? null : StorageRecord.decode(value);
+        if (stored == null || stored.storageId() != storageId) {
+            return;
+        }
+        try (Cursor cursor = database.scan()) {
+            for (boolean has = cursor.seek(Keys.of(Keys.STORAGE, 1));
+                    has && Keys.group(cursor.key()) == Keys.STORAGE;
+                    has = cursor.next()) {
+                Bytes name = Bytes.of(Sealed.unseal(cursor.key(), cursor.value(), "a name"));
+                group((int) Keys.index(cursor.key())).name = name.toArray();
+            }
+        }
+        from = stored.from();
+        hasBeginning = true;
+        for (int number : groups.keySet()) {
+            tolerate(() -> readLog(database, number));
+        }
+    }
+
+    private void readLog(Database database, int number) throws IOException {
+        Found found = group(number);
+        try (Cursor cursor = database.scan()) {
+            for (boolean has = cursor.seek(Keys.of(number, 0));
+                    has && Keys.group(cursor.key()) == number;
+                    has = cursor.next()) {
+                long index = Keys.index(cursor.key());
+                if (index == 0) {
+                    GroupRecord record = GroupRecord.decode("", cursor.key(), cursor.value());
+                    found.hardState = record.hardState();
+                    found.isCompacted = record.floor().index() > 0;
+                } else {
+                    tolerate(() -> note(found, EntryRecord.decode("", number, index, cursor.value())));
+                }
+            }
+        }
+    }
+
+    private static void note(Found found, Entry entry) {
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
+            found.membershipEntries.put(entry.index(), entry);
+        } else {
+            found.membershipEntries.remove(entry.index());
+        }
+    }
+
+    private void readJournal() throws IOException {
+        Path journal = directory.resolve("log").resolve("journal");
+        List<Segment> segments = ClosedDirectory.isMissing(journal) ? List.of() : SegmentPool.list(journal);
+        JournalScan scan = JournalScan.of(reader, segments, storageId, from);
+        RecordChain chain =
+                RecordChain.of(scan.stretches(), from, identity == null ? Long.MAX_VALUE : identity.incarnation());
+        for (RecordChain.Link link : chain.links()) {
+            hasBeginning |= link.first().sequence() == 1;
+            JournalRecord record = link.first();
+            apply(record);
+            while (record.sequence() < link.last()) {
+                record = record.next(reader, storageId);
+                apply(record);
+            }
+        }
+    }
+
+    private void apply(JournalRecord record) throws IOException {
+        for (GroupChange change : record.changes(record.content(reader))) {
+            apply(change);
+        }
+    }
+
+    private void apply(GroupChange change) throws IOException {
+        Found found = group(change.group());
+        Log.Batch batch = change.batch();
+        if (!change.name().isEmpty()) {
+            found.name = change.name().toArray();
+        }
+        batch.hardState().ifPresent(state -> found.hardState = state);
+        found.isCompacted |= batch.compactTo().map(LogPosition::index).orElse(0L) > 0;
+        batch.truncateFrom()
+                .ifPresent(index -> found.membershipEntries.tailMap(index).clear());
+        for (Entry entry : batch.entries()) {
+            note(found, entry.kind() == Entry.Kind.MEMBERSHIP ? withPayload(change, entry.index()) : entry);
+        }
+    }
+
+    private Entry withPayload(GroupChange change, long index) throws IOException {
+        JournalRun run = change.runs().stream()
+                .filter(candidate -> candidate.first() <= index && index <= candidate.last())
+                .findFirst()
+                .orElseThrow();
+        return EntryRecord.decode(
+                "", change.group(), index, run.records(reader, "", index).get(0));
+    }
+
+    private void readSnapshots() throws IOException {
+        for (Path path : list(directory.resolve("snapshots"), "[1-9]*-*")) {
+            String prefix = String.valueOf(path.getFileName()).split("-", 2)[0];
+            if (prefix.matches("[0-9]{1,9}") && Files.isDirectory(path)) {
+                int number = Integer.parseInt(prefix);
+                Found found = group(number);
+                Optional<Path> newest = SnapshotNames.newestFirst(path).stream().findFirst();
+                if (newest.isPresent()) {
+                    tolerate(() -> found.snapshot = header(number, newest.get()));
+                }
+            }
+        }
+    }
+
+    private SnapshotMeta header(int number, Path snapshot) throws IOException {
+        try (RandomAccessFile file = SnapshotNames.open(snapshot)) {
+            return SnapshotFile.readHeader(new SnapshotOwner(storageId, number), snapshot, file)
+                    .meta();
+        }
+    }
+
+    private static List<Path> list(Path parent, String glob) throws IOException {
+        List<Path> paths = new ArrayList<>();
+        if (!ClosedDirectory.isMissing(parent)) {
+            try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, glob)) {
+                found.forEach(paths::add);
+            }
+        }
+        return paths;
+    }
+}
