@@ -42,6 +42,9 @@ abstract class GroupCommand extends PrintingCommand {
             description = "How long to look for the leader; 10 by default.")
     private int timeoutSeconds;
 
+    @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
+    private String group;
+
     @Mixin
     private NetworkOptions network;
 
@@ -53,7 +56,7 @@ abstract class GroupCommand extends PrintingCommand {
     public Integer call() throws IOException, InterruptedException {
         ClientOptions options = ClientOptions.defaults().withRequestTimeout(Duration.ofSeconds(timeoutSeconds));
         try (NettyTransport transport = network.bind(NettyOptions.client(addresses));
-                Client client = Client.open(transport, network.group, options)) {
+                Client client = Client.open(transport, group, options)) {
             return run(client.admin());
         }
     }

@@ -13,23 +13,28 @@ import picocli.CommandLine.Option;
 /** The options of all commands that connect to a group. */
 @NullUnmarked // picocli fills the fields
 final class NetworkOptions {
-    @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
-    String group;
+    private static final String DEFAULT_CLUSTER = "default";
 
     @Option(
             names = "--cluster",
-            defaultValue = "default",
+            defaultValue = DEFAULT_CLUSTER,
             paramLabel = "NAME",
-            description = "The cluster in the options of the nodes; 'default' unless set.")
+            description = "The cluster in the options of the nodes. Unless set, that of the directory, or 'default'.")
     private String cluster;
 
     @Option(names = "--tls", paramLabel = "DIR", description = "A directory with ca.crt, tls.crt and tls.key.")
     private Path tls;
 
     NettyTransport bind(NettyOptions.Builder options) throws IOException {
+        return bind(options, DEFAULT_CLUSTER);
+    }
+
+    /** Uses the stored cluster unless another one is named, because a transport and its storage may differ in it. */
+    NettyTransport bind(NettyOptions.Builder options, String storedCluster) throws IOException {
         if (tls != null) {
             options.tls(TlsOptions.in(tls));
         }
-        return NettyTransport.bind(options.cluster(cluster).build());
+        return NettyTransport.bind(options.cluster(cluster.equals(DEFAULT_CLUSTER) ? storedCluster : cluster)
+                .build());
     }
 }

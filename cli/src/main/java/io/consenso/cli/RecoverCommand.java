@@ -3,17 +3,23 @@
 package io.consenso.cli;
 
 import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
+import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +33,9 @@ import picocli.CommandLine.Option;
 final class RecoverCommand extends DirectoryCommand {
     @Mixin
     private NetworkOptions network;
+
+    @Option(names = "--group", paramLabel = "NAME", description = "The group, if the directory has several.")
+    private String group;
 
     @Option(
             names = "--peers",
@@ -48,27 +57,72 @@ final class RecoverCommand extends DirectoryCommand {
 
     record Result(boolean done, long lastIndex, long lastEpoch, long committedIndex, String refusal) {}
 
+    /** What the directory says about the replica. */
+    private record Survivor(PeerId self, String cluster, String group, EngineFactory<?> engine) {
+        SurvivingReplica on(Node node) {
+            return new SurvivingReplica(node, group, engine);
+        }
+    }
+
     @Override
     public Integer call() throws IOException {
-        try (RocksStorage storage = openWith(network.group);
-                Node node =
-                        Node.start(network.bind(NettyOptions.builder(storage.self(), addresses())), self -> storage)) {
-            boolean isPaxos = new StoredGroup(storage, network.group)
-                    .engine()
-                    .equals(Paxos.engine().name());
-            SurvivingReplica survivor =
-                    new SurvivingReplica(node, network.group, isPaxos ? Paxos.engine() : Raft.engine());
-            SurvivingReplica.Report report = yes ? survivor.continueAlone(author) : survivor.check();
-            print(
-                    report + "\n" + advice(report),
-                    new Result(
-                            yes,
-                            report.last().index(),
-                            report.last().epoch(),
-                            report.committedIndex(),
-                            report.refusal().orElse(null)));
-            return report.refusal().isPresent() ? Consenso.FAILED : 0;
+        Map<PeerId, InetSocketAddress> addresses = addresses();
+        SurvivingReplica.Report report;
+        try (Progress progress = new Progress("opening " + data)) {
+            report = run(addresses, progress);
         }
+        print(
+                report + "\n" + advice(report),
+                new Result(
+                        yes,
+                        report.last().index(),
+                        report.last().epoch(),
+                        report.committedIndex(),
+                        report.refusal().orElse(null)));
+        return report.refusal().isPresent() ? Consenso.FAILED : 0;
+    }
+
+    /** Opens the directory for writing only with {@code --yes}, and only when its data is known to be intact. */
+    @SuppressWarnings("try") // the ownership is only held
+    private SurvivingReplica.Report run(Map<PeerId, InetSocketAddress> addresses, Progress progress)
+            throws IOException {
+        Survivor survivor;
+        try (ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
+            survivor = verified(storage, progress);
+            progress.step("reading the log, and trying to reach the other members");
+            if (!yes) {
+                try (Node node = start(survivor, addresses, self -> storage)) {
+                    return survivor.on(node).check();
+                }
+            }
+        }
+        try (Closeable ownership = FileOwnership.keep(data);
+                Node node = start(survivor, addresses, self -> RocksStorage.openExisting(data))) {
+            return survivor.on(node).continueAlone(author);
+        }
+    }
+
+    private Survivor verified(ReadOnlyStorage storage, Progress progress) throws IOException {
+        List<String> groups = storage.groups();
+        if (group == null && groups.size() != 1) {
+            throw new IllegalArgumentException(data + " has the groups " + groups + "; name one with --group");
+        }
+        String name = group == null ? groups.get(0) : group;
+        progress.step("verifying group " + name);
+        Optional<Storage.Damage> damage = storage.verify(name);
+        if (damage.isPresent()) {
+            throw new IOException("group " + name + " is damaged in " + data + ": "
+                    + damage.get().cause()
+                    + ". Nothing has changed. Continue with another replica, or restore a backup.");
+        }
+        boolean isPaxos =
+                new StoredGroup(storage, name).engine().equals(Paxos.engine().name());
+        return new Survivor(storage.self(), storage.cluster(), name, isPaxos ? Paxos.engine() : Raft.engine());
+    }
+
+    private Node start(Survivor survivor, Map<PeerId, InetSocketAddress> addresses, Storage.Provider storage)
+            throws IOException {
+        return Node.start(network.bind(NettyOptions.builder(survivor.self(), addresses), survivor.cluster()), storage);
     }
 
     private String advice(SurvivingReplica.Report report) {
