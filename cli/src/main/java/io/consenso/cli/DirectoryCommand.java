@@ -3,17 +3,11 @@
 package io.consenso.cli;
 
 import io.consenso.Bytes;
-import io.consenso.PeerId;
-import io.consenso.runtime.Backup;
 import io.consenso.runtime.StoredGroup;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
-import io.consenso.storage.rocksdb.RocksOptions;
-import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,60 +19,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** A command for the directory of a node that does not run. */
 @NullUnmarked // picocli fills the fields
 abstract class DirectoryCommand extends PrintingCommand {
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "The directory of the node.")
     Path data;
-
-    RocksStorage openWith(String group) throws IOException {
-        RocksStorage.requireClosed(data);
-        RocksStorage storage = RocksStorage.openExisting(data);
-        List<String> groups = storage.groups();
-        if (!groups.contains(group)) {
-            storage.close();
-            throw new IllegalArgumentException(data + " has the groups " + groups + ", not '" + group + "'");
-        }
-        return storage;
-    }
-
-    @NullUnmarked // picocli fills the fields
-    @Command(name = "restore", description = "Offline: restores a backup as the first member of a new history.")
-    static final class Restore extends DirectoryCommand {
-        @Parameters(paramLabel = "FILE", description = "The backup.")
-        private Path file;
-
-        @Option(names = "--id", required = true, paramLabel = "ID", description = "The name of the first member.")
-        private PeerId id;
-
-        @Option(
-                names = "--cluster",
-                defaultValue = "default",
-                paramLabel = "NAME",
-                description = "The cluster in the options of the node; 'default' unless set.")
-        private String cluster;
-
-        @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
-        private String group;
-
-        @Override
-        public Integer call() throws IOException {
-            if (Files.exists(data.resolve("STORAGE"))) {
-                RocksStorage.requireClosed(data);
-            }
-            try (InputStream in = Files.newInputStream(file);
-                    RocksStorage storage = RocksStorage.open(
-                            data, id, RocksOptions.builder().cluster(cluster).build())) {
-                Backup backup = Backup.restore(in, storage, group, id);
-                return print(
-                        "Restored up to entry " + backup.index() + ". Start " + id
-                                + " as the only voter, then add the others.",
-                        backup);
-            }
-        }
-    }
 
     @NullUnmarked // the damage is null in JSON
     @Command(name = "verify", description = "Offline: checks all logs and snapshots of a directory.")
