@@ -29,6 +29,14 @@ final class Acceptor {
     private Optional<PeerId> leader = Optional.empty();
     private List<Slots> voted = new ArrayList<>();
 
+    /** The batch for which the last report of votes waits. */
+    private long reportBatch;
+
+    /** The newest request that has arrived while a report was waiting for the disk. */
+    private Optional<Request> postponed = Optional.empty();
+
+    private record Request(PeerId from, Prepare prepare) {}
+
     Acceptor(Node node, Learner learner) {
         this.node = node;
         this.learner = learner;
@@ -63,6 +71,24 @@ final class Acceptor {
      */
     void onPrepare(PeerId from, Prepare prepare) {
         node.promise(prepare.ballot());
+        postponed = Optional.of(new Request(from, prepare));
+        answerRequest();
+    }
+
+    /** Waits until the last report is sent. Otherwise reports would pile up while the disk hangs. */
+    private void answerRequest() {
+        if (postponed.isEmpty() || node.durableBatch() < reportBatch) {
+            return;
+        }
+        Request request = postponed.get();
+        postponed = Optional.empty();
+        if (request.prepare().ballot() == node.promised()) {
+            reportBatch = node.lastBatchWithPromise();
+            report(request.from(), request.prepare());
+        }
+    }
+
+    private void report(PeerId from, Prepare prepare) {
         long first = prepare.from();
         long cursor = Math.max(first, node.chosen() + 1);
         boolean isLast;
@@ -151,6 +177,7 @@ final class Acceptor {
      * ballot in the meantime. The votes are stored in any case.
      */
     void beforePoll() {
+        answerRequest();
         if (voted.isEmpty()) {
             return;
         }

@@ -275,6 +275,11 @@ final class Node {
         return lastBatch + 1;
     }
 
+    /** Returns the number of the last batch so far, or of the next one if that will contain a new promise. */
+    long lastBatchWithPromise() {
+        return Math.max(lastBatch, promiseBatch);
+    }
+
     long durableBatch() {
         return durableBatch;
     }

@@ -454,6 +454,22 @@ class PhaseOneScenarioTest {
         assertThat(cluster.network()).extracting(Envelope::to).contains(PeerId.of("n1"));
     }
 
+    /** Each answer may contain thousands of votes. */
+    @Test
+    void answersToRequestsDoNotPileUpWhileTheDiskHangs() {
+        EngineCluster<Message> cluster = PaxosClusters.started(3);
+        EngineReplica<Message> n2 = cluster.n(2);
+        n2.diskInstant(false);
+        for (int request = 0; request < 20; request++) {
+            Message.Prepare prepare = new Message.Prepare(ballot(1 + request / 4, 1), 1);
+            n2.input(engine -> engine.receive(EngineHarness.N1, prepare));
+        }
+        n2.finishWrites();
+        assertThat(cluster.network())
+                .extracting(envelope -> ((Message.Promise) envelope.message()).ballot())
+                .containsExactly(ballot(1, 1), ballot(5, 1));
+    }
+
     /** Each request of the candidate makes the others wait longer before they start an election. */
     @Test
     void aCandidateThatIsFarBehindStopsDelayingTheOthers() {
