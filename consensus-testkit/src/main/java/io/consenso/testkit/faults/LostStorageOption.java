@@ -32,7 +32,7 @@ final class LostStorageOption {
 
     boolean hasRecovered(PeerId peer) {
         Goal goal = goals.get(peer);
-        isInRepair = goal != null && !hasApplied(peer, goal);
+        isInRepair = goal != null && !hasStored(peer, goal);
         if (!isInRepair) {
             // At the next loss, the others must have more entries.
             goals.remove(peer);
@@ -68,15 +68,16 @@ final class LostStorageOption {
     }
 
     private boolean holds(PeerId peer, Goal goal) {
-        return hasApplied(peer, goal)
-                && cluster.node(peer).disk().safeLastIndex() >= goal.lastIndex
+        return hasStored(peer, goal)
                 && cluster.status(peer).epoch() == goal.epoch
                 && cluster.status(peer).leader().equals(Optional.of(goal.leader));
     }
 
-    private boolean hasApplied(PeerId peer, Goal goal) {
+    /** A replica also applies entries while its disk hangs, and would lose them with the power. */
+    private boolean hasStored(PeerId peer, Goal goal) {
         return cluster.replica(peer).isPresent()
                 && !cluster.isHalted(peer)
-                && cluster.status(peer).appliedIndex() >= goal.lastIndex;
+                && cluster.status(peer).appliedIndex() >= goal.lastIndex
+                && cluster.node(peer).disk().safeLastIndex() >= goal.lastIndex;
     }
 }

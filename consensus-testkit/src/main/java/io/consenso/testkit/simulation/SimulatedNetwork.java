@@ -4,11 +4,13 @@ package io.consenso.testkit.simulation;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.spi.Transport;
 import io.consenso.testkit.trace.TracedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +28,7 @@ public final class SimulatedNetwork {
     private @Nullable FrameFilter fault;
     private int frameBytesMax = 64 << 20;
     private double hintShare = 0.9;
+    private final Map<String, Long> sentByGroup = new HashMap<>();
     private long sent;
     private long delivered;
     private long queued;
@@ -223,6 +226,13 @@ public final class SimulatedNetwork {
         links.forEach(row -> row.forEach(Link::reconnect));
     }
 
+    /** Returns how many frames the members and the clients of this group have sent. */
+    public long sent(String group) {
+        return sentByGroup.getOrDefault(group, 0L)
+                + sentByGroup.getOrDefault(Transport.FROM_CLIENT + group, 0L)
+                + sentByGroup.getOrDefault(Transport.TO_CLIENT + group, 0L);
+    }
+
     /** Returns how many frames were sent. */
     public long sent() {
         return sent;
@@ -269,6 +279,7 @@ public final class SimulatedNetwork {
 
     void depart(SimulatedNode from, PeerId peer, String group, Bytes frame) {
         sent++;
+        sentByGroup.merge(group, 1L, Long::sum);
         SimulatedNode to = simulation.find(peer);
         if (to == null) {
             lost.merge(Loss.UNKNOWN_PEER, 1L, Long::sum);

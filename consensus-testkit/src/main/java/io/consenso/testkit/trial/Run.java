@@ -152,7 +152,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     private TrialReport live() {
         start();
-        watchTraffic(0);
+        groups.forEach(group -> watchTraffic(group.cluster().name(), 0));
         groups.forEach(GroupChecks::watchDeadlines);
         if (environment.hasLongReplies()) {
             watchSnapshots();
@@ -246,13 +246,13 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     }
 
     /** A group under load sends a bounded number of messages. */
-    private void watchTraffic(long sentBefore) {
-        long sent = simulation.network().sent();
+    private void watchTraffic(String group, long sentBefore) {
+        long sent = simulation.network().sent(group);
         long allowed = FRAMES_PER_SECOND * environment.replicas();
         if (sent - sentBefore > allowed && sent - sentBefore > allowed + framesForSnapshots()) {
             verdict.found(new AssertionError("too many messages: " + (sent - sentBefore) + " within a second"));
         }
-        simulation.after(Duration.ofSeconds(1), () -> watchTraffic(sent));
+        simulation.after(Duration.ofSeconds(1), () -> watchTraffic(group, sent));
     }
 
     /**
