@@ -8,18 +8,23 @@ import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Storage.GroupBatch;
+import io.consenso.spi.StorageFullException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes to the {@link Storage} for all replicas of a node. Batches that arrive during a write are written together in
- * the next one, with one fsync.
+ * the next one, with one fsync. A write that finds no space is held, with all later ones, and is tried again.
  */
 final class LogLane {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLane.class);
+
     /** After a slow write, many groups may wait with large batches. A storage needs memory for a whole write. */
     private static final long WRITE_BYTES_MAX = 64L << 20;
 
@@ -36,6 +41,8 @@ final class LogLane {
     private final Histogram latency = new Histogram();
 
     private List<Write> waiting = new ArrayList<>();
+    private final HeldWrites held = new HeldWrites();
+    private volatile boolean isHolding;
     private Optional<Throwable> failure = Optional.empty();
     private volatile boolean isLow;
     private volatile boolean isFull;
@@ -43,7 +50,7 @@ final class LogLane {
     private volatile long writingSinceNanos = NOT_WRITING;
     private boolean isCheckDue;
 
-    private record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
+    record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
         long bytes() {
             return Entry.sizeOf(batch.batch().entries());
         }
@@ -56,8 +63,8 @@ final class LogLane {
     }
 
     /**
-     * Waits until all earlier batches are written and their callbacks have run. Later batches of other groups are
-     * written by a new lane, which starts when the old one has ended.
+     * Waits until all earlier batches are written and their callbacks have run, or are held; see {@link #forget}. Later
+     * batches of other groups are written by a new lane, which starts when the old one has ended.
      */
     void awaitWritten() {
         Host.Lane before;
@@ -73,7 +80,17 @@ final class LogLane {
         before.close();
     }
 
-    /** Waits until all batches are written. */
+    /** Drops the batches of a closed replica that are held for lack of space. Their callbacks are never called. */
+    void forget(String group) {
+        if (isHolding) {
+            synchronized (this) {
+                lane.execute(() -> held.forget(group));
+            }
+            awaitWritten();
+        }
+    }
+
+    /** Waits until all batches are written or held. */
     void close() {
         Host.Lane last;
         synchronized (this) {
@@ -133,7 +150,7 @@ final class LogLane {
     }
 
     private void checkSpace() {
-        isLow = !storage.hasSpace();
+        isLow = !storage.hasSpace() || isHolding;
         isFull = isLow && graceBytes <= 0;
         if (!isLow) {
             graceBytes = GRACE_BYTES;
@@ -148,7 +165,42 @@ final class LogLane {
 
     private void checkSpaceAgain() {
         isCheckDue = false;
+        if (isHolding) {
+            writeHeld();
+        }
         checkSpace();
+    }
+
+    private void hold(List<Write> writes) {
+        try {
+            held.addAll(writes);
+        } catch (Throwable t) {
+            failure = Optional.of(t);
+            writes.forEach(this::report);
+        }
+        isHolding = true;
+        graceBytes = 0;
+        checkSpace();
+    }
+
+    private void writeHeld() {
+        try {
+            List<GroupBatch> compactions = failure.isEmpty() ? held.compactions(storage) : List.of();
+            if (!compactions.isEmpty()) {
+                storage.write(compactions);
+            }
+        } catch (Throwable t) {
+            failure = Optional.of(t);
+        }
+        while (!held.isEmpty()) {
+            List<Write> next = held.next();
+            if (!writeTogether(next)) {
+                return;
+            }
+            held.removeFirst(next.size());
+        }
+        writingSinceNanos = NOT_WRITING;
+        isHolding = false;
     }
 
     private void writeWaiting() {
@@ -160,7 +212,10 @@ final class LogLane {
         int from = 0;
         while (from < writes.size()) {
             int to = endOfWrite(writes, from);
-            writeTogether(writes.subList(from, to));
+            if (isHolding || !writeTogether(writes.subList(from, to))) {
+                hold(writes.subList(from, writes.size()));
+                return;
+            }
             from = to;
         }
     }
@@ -176,14 +231,21 @@ final class LogLane {
         return to;
     }
 
-    private void writeTogether(List<Write> writes) {
+    /** Returns false if the storage has no space. Otherwise the callbacks have run. */
+    private boolean writeTogether(List<Write> writes) {
         try {
             write(writes);
+        } catch (StorageFullException e) {
+            if (!isHolding) {
+                LOG.warn("writes wait for free space: {}", e.getMessage());
+            }
+            return false;
         } catch (Throwable t) {
             // It is unknown whether the storage has written the batches.
             failure = Optional.of(t);
             writes.forEach(this::report);
         }
+        return true;
     }
 
     private void write(List<Write> writes) throws IOException {
@@ -204,7 +266,7 @@ final class LogLane {
 
     private void write(List<GroupBatch> batches, boolean synced, List<Write> writes) throws IOException {
         long start = host.nanoTime();
-        writingSinceNanos = start;
+        writingSinceNanos = Math.min(writingSinceNanos, start);
         storage.write(batches);
         writingSinceNanos = NOT_WRITING;
         if (isLow) {

@@ -187,6 +187,7 @@ public final class Node implements AutoCloseable {
 
     void release(String group) {
         addresses.forget(group);
+        log.forget(group);
         synchronized (this) {
             groups.remove(group);
             if (!replicasClosed || !groups.isEmpty()) {

@@ -19,13 +19,17 @@ import org.rocksdb.WriteBatch;
  * same as before: RocksDB has the state of each group at some moment of the run, but only those entries that are not in
  * the remaining segments. To replay a record that is older than this moment has no effect, because whatever it deletes
  * or replaces is not in RocksDB any more.
+ *
+ * <p>A run that fails changes no log, and may be followed by any other run.
  */
 final class Checkpoint {
     private final Database database;
+    private final SpaceBudget budget;
     private final LogTable table;
     private final long storageId;
 
-    Checkpoint(Database database, LogTable table, long storageId) {
+    Checkpoint(Database database, LogTable table, long storageId, SpaceBudget budget) {
+        this.budget = budget;
         this.database = database;
         this.table = table;
         this.storageId = storageId;
@@ -48,8 +52,9 @@ final class Checkpoint {
      * Moves what is needed of these segments to RocksDB.
      *
      * @param from the sequence number of the first record that remains
+     * @param use what happens to the segments afterwards
      */
-    void run(List<Segment> leaving, long from) throws IOException {
+    void run(List<Segment> leaving, long from, SpaceBudget.Use use) throws IOException {
         Set<Segment> segments = new HashSet<>(leaving);
         List<LogMove> moves = new ArrayList<>();
         Map<Integer, Bytes> names;
@@ -58,10 +63,13 @@ final class Checkpoint {
             for (RocksLog log : table.logs()) {
                 log.move(segments).ifPresent(moves::add);
             }
-            names = table.takeChangedNames();
+            names = table.changedNames();
             sequence = table.sequence();
         }
         List<Integer> removed = new ArrayList<>();
+        long bytes = moves.stream().mapToLong(LogMove::bytes).sum();
+        // The few entries of elections must find room as long as there is any.
+        budget.require(bytes < SpaceBudget.OVERHEAD_BYTES ? SpaceBudget.Use.FREEING : use, bytes);
         // The entries of different groups alternate in a segment, so it is read completely.
         SegmentReader reader = new SegmentReader(Integer.MAX_VALUE);
         try (WriteBatch batch = new WriteBatch()) {
@@ -84,6 +92,8 @@ final class Checkpoint {
             throw new IOException("moving entries from the journal to RocksDB failed: " + e.getMessage(), e);
         }
         synchronized (table) {
+            moves.forEach(LogMove::complete);
+            table.namesStored(names);
             table.logs().forEach(log -> log.moved(segments));
         }
         for (int group : removed) {

@@ -3,6 +3,8 @@
 package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -151,15 +153,18 @@ final class Database implements AutoCloseable {
             options.setCreateIfMissing(false).setErrorIfExists(false);
             other = openInstance(wanted);
         }
-        cancelCompaction();
-        lifecycle.writeLock().lock();
         try {
-            RocksDB unused = closed ? other : db;
-            db = closed ? db : other;
-            mode = wanted;
-            unused.close();
-        } finally {
+            cancelCompaction();
+            lifecycle.writeLock().lock();
+            if (!closed) {
+                RocksDB old = db;
+                db = other;
+                mode = wanted;
+                other = old;
+            }
             lifecycle.writeLock().unlock();
+        } finally {
+            other.close();
         }
     }
 
@@ -229,7 +234,7 @@ final class Database implements AutoCloseable {
         if (mode == Mode.READ_ONLY) {
             replace(Mode.WRITING);
         }
-        if (mode == Mode.WRITING && mayCompact && levelZeroTables() + 1 >= TABLES_BEFORE_COMPACTION) {
+        if (mode == Mode.WRITING && mayCompact && newTables() + 1 >= TABLES_BEFORE_COMPACTION) {
             try (Shared ignored = enter()) {
                 mode = Mode.FAILED;
                 db.enableAutoCompaction(List.of(db.getDefaultColumnFamily()));
@@ -238,9 +243,12 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private int levelZeroTables() throws RocksDBException, IOException {
+    /** Returns the number of tables that no compaction has merged yet. */
+    int newTables() throws IOException {
         try (Shared ignored = enter()) {
             return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+        } catch (RocksDBException e) {
+            throw new IOException("measuring RocksDB failed: " + e.getMessage(), e);
         }
     }
 
@@ -288,6 +296,15 @@ final class Database implements AutoCloseable {
         synchronized (compactions) {
             for (CompactRangeOptions running : compactions) {
                 running.setCanceled(true);
+            }
+        }
+    }
+
+    /** Deletes the files that RocksDB writes only for people: its options and its old log. This frees a few blocks. */
+    void deleteNotes() throws IOException {
+        try (DirectoryStream<Path> notes = Files.newDirectoryStream(directory, "{OPTIONS-*,LOG.old.*}")) {
+            for (Path note : notes) {
+                Files.deleteIfExists(note);
             }
         }
     }
@@ -346,7 +363,11 @@ final class Database implements AutoCloseable {
     /**
      * Deletes the table files that contain only keys in this range. The keys must be deleted already.
      */
-    void dropFiles(byte[] from, byte[] toExclusive) throws IOException {
+    synchronized void dropFiles(byte[] from, byte[] toExclusive) throws IOException {
+        if (mode == Mode.READ_ONLY) {
+            // Compactions were stopped since the write. The next one deletes the keys.
+            return;
+        }
         try (Shared ignored = enter()) {
             db.deleteFilesInRanges(db.getDefaultColumnFamily(), List.of(from, toExclusive), false);
         } catch (RocksDBException e) {

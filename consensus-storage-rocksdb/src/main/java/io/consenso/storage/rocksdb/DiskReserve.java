@@ -2,22 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * Disk space that snapshots must leave free for the log, because the log accepts no more writes after one has failed.
+ * The part of the {@link SpaceBudget} that snapshots must leave free for the log.
  *
  * @param bytes how many bytes stay free
  * @param freeBytes returns how many bytes are free now
  */
 record DiskReserve(long bytes, LongSupplier freeBytes) {
     static DiskReserve of(Path directory, long bytes) {
-        File file = directory.toFile();
-        // Some file systems do not report their size.
-        return new DiskReserve(bytes, () -> file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace());
+        return new DiskReserve(bytes, Volume.of(directory).freeBytes());
     }
 
     /**

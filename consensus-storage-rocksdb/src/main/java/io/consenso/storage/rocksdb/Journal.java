@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.spi.StorageFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Makes changes durable. Each call appends one record with one write. A record begins at a new block, so no write
  * touches a block of an earlier record.
  *
- * <p>Only one thread at a time may append. After an exception, do not append again.
+ * <p>Only one thread at a time may append. After an exception, do not append again, unless it is a {@link
+ * StorageFullException}.
  */
 final class Journal implements Closeable {
     static final int BLOCK = 4096;
@@ -43,7 +45,8 @@ final class Journal implements Closeable {
         this.fsync = fsync;
         last = found.last();
         sequence = found.sequence() - 1;
-        if (last != null) {
+        // A write to a hole of a sparse copy would need space.
+        if (last != null && (last.segment().isAllocated() || !pool.hasSpare())) {
             segment = last.segment();
             file = new SegmentFile(segment.path(), fsync);
             position = last.end();
@@ -71,12 +74,12 @@ final class Journal implements Closeable {
         }
         long number = sequence + 1;
         ByteBuffer record = buffer(bytesMax);
-        Segment target = segment(number, record);
+        Segment target = segment(record);
         List<GroupChange> written = new ArrayList<>(changes.size());
         for (GroupChange change : changes) {
             written.add(change.encode(record, target, position));
         }
-        write(number, record);
+        write(number, record, target);
         return written;
     }
 
@@ -89,12 +92,17 @@ final class Journal implements Closeable {
         ByteBuffer content = last == null ? ByteBuffer.allocate(0) : last.content(new SegmentReader(0));
         long number = sequence + 1;
         ByteBuffer record = buffer(content.remaining());
-        Segment target = segment(number, record);
+        Segment target = segment(record);
         JournalRecord copy = new JournalRecord(target, position, content.remaining(), number, incarnation);
         record.put(content.duplicate());
-        write(number, record);
-        pool.prepareNext();
+        write(number, record, target);
         return copy.changes(content);
+    }
+
+    /** Continues after the last record of the previous incarnation, with an empty one. The last one must be on disk. */
+    void skipRepeat() throws IOException {
+        sequence++;
+        append(List.of());
     }
 
     /** Returns a buffer for a record with this content. Its limit is an upper bound of the record's length. */
@@ -112,27 +120,40 @@ final class Journal implements Closeable {
     }
 
     /** Returns the segment for the record. Takes a new one if the current one has no room. */
-    private Segment segment(long number, ByteBuffer record) throws IOException {
+    private Segment segment(ByteBuffer record) throws IOException {
         Segment current = segment;
         if (current == null || position + record.limit() > current.size()) {
-            close();
-            current = pool.take(record.limit(), number);
-            segment = current;
-            file = new SegmentFile(current.path(), fsync);
-            position = 0;
+            current = pool.take(record.limit());
+            use(current);
         }
         return current;
     }
 
-    private void write(long number, ByteBuffer record) throws IOException {
+    /** Makes the next record begin this segment, which is from the pool. */
+    void use(Segment next) throws IOException {
+        close();
+        segment = next;
+        file = new SegmentFile(next.path(), fsync);
+        position = 0;
+    }
+
+    private void write(long number, ByteBuffer record, Segment target) throws IOException {
         if (file == null) {
             throw new IOException("the journal is closed");
         }
         JournalRecord.seal(record, storageId, incarnation, number);
-        file.write(record, position);
+        try {
+            file.write(record, position);
+        } catch (IOException e) {
+            if (position == 0) {
+                close();
+                segment = null;
+                pool.failed(target, e);
+            }
+            throw e;
+        }
         if (position == 0) {
-            // Not before: the segment before this one may be used again soon, and its last record is repeated here.
-            pool.prepareNext();
+            pool.opened(target, number);
         }
         position += record.limit();
         sequence = number;

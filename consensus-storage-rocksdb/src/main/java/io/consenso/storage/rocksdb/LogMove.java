@@ -13,15 +13,38 @@ import org.rocksdb.WriteBatch;
  *
  * @param group the name of the group
  * @param number the number of the group
- * @param deleteFrom entries from this index on are deleted, because the log was truncated; 0 for none
+ * @param deleted entries that are deleted, because the log was truncated or a failed checkpoint may have left them
  * @param deleteTo entries up to this index are deleted, because the log was compacted; 0 for none
  * @param record the new group record
  * @param runs the entries to add
+ * @param stored what RocksDB contains of the group
+ * @param entries the entries that RocksDB contains afterwards
  */
-record LogMove(String group, int number, long deleteFrom, long deleteTo, GroupRecord record, List<JournalRun> runs) {
+record LogMove(
+        String group,
+        int number,
+        List<Range> deleted,
+        long deleteTo,
+        GroupRecord record,
+        List<JournalRun> runs,
+        StoredEntries stored,
+        EpochRuns entries) {
+    /** Indexes of entries. */
+    record Range(long from, long toExclusive) {}
+
+    /** Returns about how many bytes this adds to RocksDB. */
+    long bytes() {
+        return runs.stream().mapToLong(JournalRun::bytes).sum();
+    }
+
+    /** Reports that the checkpoint is on disk. Call this with the monitor of the table held. */
+    void complete() {
+        stored.load(record, entries);
+    }
+
     void addTo(WriteBatch batch, SegmentReader reader) throws RocksDBException, IOException {
-        if (deleteFrom > 0) {
-            batch.deleteRange(Keys.of(number, deleteFrom), Keys.of(number, Long.MAX_VALUE));
+        for (Range range : deleted) {
+            batch.deleteRange(Keys.of(number, range.from()), Keys.of(number, range.toExclusive()));
         }
         if (deleteTo > 0) {
             // This starts at the first entry: dropping files may have removed an older tombstone and exposed the

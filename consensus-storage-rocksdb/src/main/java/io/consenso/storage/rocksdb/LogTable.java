@@ -20,7 +20,7 @@ final class LogTable {
     private final Map<Integer, String> removed = new TreeMap<>();
 
     /** Name records that are not in RocksDB yet. */
-    private Map<Integer, Bytes> changedNames = new TreeMap<>();
+    private final Map<Integer, Bytes> changedNames = new TreeMap<>();
 
     private int lastNumber;
     private long sequence;
@@ -98,10 +98,14 @@ final class LogTable {
         return sequence;
     }
 
-    synchronized Map<Integer, Bytes> takeChangedNames() {
-        Map<Integer, Bytes> taken = changedNames;
-        changedNames = new TreeMap<>();
-        return taken;
+    /** Returns the name records that are not in RocksDB yet. */
+    synchronized Map<Integer, Bytes> changedNames() {
+        return new TreeMap<>(changedNames);
+    }
+
+    /** Reports that these name records are in RocksDB. */
+    synchronized void namesStored(Map<Integer, Bytes> names) {
+        names.forEach(changedNames::remove);
     }
 
     /** Returns the segments that contain needed entries. May miss one if a log changes meanwhile. */

@@ -16,6 +16,12 @@ final class Resources implements Closeable {
         return resource;
     }
 
+    /** Closes one resource now, and forgets it. */
+    void close(Closeable resource) throws IOException {
+        opened.remove(resource);
+        resource.close();
+    }
+
     @Override
     public void close() throws IOException {
         IOException failure = null;

@@ -74,6 +74,11 @@ public final class RocksOptions {
         return set.freeBytesMin;
     }
 
+    /** Returns false if {@link #freeBytesMin} is the default, which is less on a small volume. */
+    boolean isFreeBytesMinSet() {
+        return set.isFreeBytesMinSet;
+    }
+
     /** @deprecated Use {@link #defaults}, and give the peer to {@link RocksStorage}. */
     @Deprecated
     public static RocksOptions of(PeerId self) {
@@ -157,6 +162,7 @@ public final class RocksOptions {
         private long cacheBytes = 16 * MIB;
         private long journalBytesMax = 256 * MIB;
         private long freeBytesMin = 64 * MIB;
+        private boolean isFreeBytesMinSet;
 
         // Only the deprecated members use these.
         private @Nullable PeerId self;
@@ -191,7 +197,7 @@ public final class RocksOptions {
 
         /**
          * Sets the maximum size of the journal, in bytes. Entries that are still needed when it is full are moved to
-         * RocksDB. The journal consists of files of a sixteenth of this size, and has at least two. Default: 256 MiB.
+         * RocksDB. The journal takes at most a quarter of the volume, whatever is set here. Default: 256 MiB.
          */
         public Builder journalBytesMax(long bytes) {
             journalBytesMax = bytes;
@@ -200,11 +206,12 @@ public final class RocksOptions {
 
         /**
          * Sets how many bytes of the disk must stay free. Below this mark, the replicas accept no commands until a
-         * quarter more is free. Use more than two files of the journal, or 0 to write until a write fails. Default: 64
-         * MiB.
+         * quarter more is free. With 0, they accept commands until a write finds no space. Default: 64 MiB, or an eighth
+         * of the volume if that is less.
          */
         public Builder freeBytesMin(long bytes) {
             freeBytesMin = bytes;
+            isFreeBytesMinSet = true;
             return this;
         }
 

@@ -8,6 +8,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
+import io.consenso.spi.StorageFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -48,19 +49,20 @@ import org.slf4j.LoggerFactory;
  * log is missing. docs/internals/durability.md lists which damage is detected.
  *
  * <p>Thread-safe. Writes run one at a time. After a write has failed, also for lack of memory, every later write throws
- * {@link IOException}.
+ * {@link IOException}. A write that throws {@link StorageFullException} has not begun, and may be repeated.
  */
 public final class RocksStorage implements Storage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
 
     private final Path directory;
-    private final RocksOptions options;
     private final Resources resources;
     private final Identity identity;
     private final Mark mark;
     private final LogTable table;
     private final Journal journal;
-    private final FreeSpace space;
+    private final SpaceBudget budget;
+    private final SegmentPool pool;
+    private final Reclaimer reclaimer;
 
     /** Held during each write and while a new group gets its number. */
     private final ReentrantLock writing = new ReentrantLock();
@@ -76,10 +78,14 @@ public final class RocksStorage implements Storage {
 
     private record Group(RocksLog log, SnapshotDirectory snapshots) {}
 
-    private RocksStorage(Path directory, PeerId self, RocksOptions options, long incarnationMin, Resources resources)
+    private RocksStorage(
+            Path directory, PeerId self, RocksOptions options, Volume volume, long incarnationMin, Resources resources)
             throws IOException {
         this.directory = directory;
-        this.options = options;
+        budget = new SpaceBudget(self + ": the disk of " + directory, volume, options);
+        if (Files.notExists(directory.resolve("STORAGE"))) {
+            budget.requireVolume(directory);
+        }
         this.resources = resources;
         StorageOpening opening = new StorageOpening(directory, self, options);
         StorageOpening.Opened opened = opening.open(resources);
@@ -88,18 +94,23 @@ public final class RocksStorage implements Storage {
         mark = opened.mark();
         table = opened.table();
         identity = found.withIncarnation(Math.max(incarnationMin, recovered.nextIncarnation(found)));
-        space = new FreeSpace(self + ": the disk of " + directory, DiskReserve.of(directory, options.freeBytesMin()));
-        SegmentPool pool = resources.add(new SegmentPool(
+        pool = resources.add(new SegmentPool(
                 opening.journal(),
-                options,
-                space,
-                new Checkpoint(opened.database(), table, found.storageId()),
+                options.fsync(),
+                budget,
+                new Checkpoint(opened.database(), table, found.storageId(), budget),
                 "consenso-journal-" + self,
                 opened.segments(),
                 recovered.segments()));
         journal = resources.add(new Journal(pool, identity, options.fsync(), recovered));
-        begin();
+        new IncarnationStart(directory, opened, budget, pool, journal).run(identity);
+        if (!options.fsync()) {
+            LOG.warn("storage {} does not wait for the disk: a power failure may take acknowledged entries", directory);
+        }
         findSnapshots();
+        reclaimer = resources.add(
+                new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
+        reclaimer.start();
     }
 
     /** Returns a provider that opens this directory, for {@link io.consenso.runtime.Node#start}. */
@@ -114,16 +125,21 @@ public final class RocksStorage implements Storage {
 
     /**
      * Opens the directory of this peer, and creates it if it does not exist. Migrates a directory of an older format,
-     * which needs free space for a copy of its data.
+     * which needs free space for a copy of its data. Any other existing directory opens on a full disk.
      *
      * @throws UnusableStorageException if the directory belongs to another peer or cluster, is open already, or is
-     *     damaged
+     *     damaged; or if it is new and its volume has less than 96 MiB
      * @throws IOException if the disk fails
      */
     public static RocksStorage open(Path directory, PeerId self, RocksOptions options) throws IOException {
+        return open(directory, self, options, Volume.of(directory));
+    }
+
+    /** Opens a directory whose volume may be simulated. */
+    static RocksStorage open(Path directory, PeerId self, RocksOptions options, Volume volume) throws IOException {
         try {
             DurableFiles.createDirectories(directory);
-            return open(directory, self, options, 1);
+            return open(directory, self, options, volume, 1);
         } catch (ClosedByInterruptException e) {
             throw e;
         } catch (IOException e) {
@@ -135,14 +151,14 @@ public final class RocksStorage implements Storage {
     static RocksStorage create(Path directory, Identity identity, RocksOptions options) throws IOException {
         DurableFiles.createDirectories(directory);
         identity.withIncarnation(0).write(directory);
-        return open(directory, identity.self(), options, identity.incarnation());
+        return open(directory, identity.self(), options, Volume.of(directory), identity.incarnation());
     }
 
-    private static RocksStorage open(Path directory, PeerId self, RocksOptions options, long incarnationMin)
-            throws IOException {
+    private static RocksStorage open(
+            Path directory, PeerId self, RocksOptions options, Volume volume, long incarnationMin) throws IOException {
         Resources resources = new Resources();
         try {
-            return new RocksStorage(directory.toRealPath(), self, options, incarnationMin, resources);
+            return new RocksStorage(directory.toRealPath(), self, options, volume, incarnationMin, resources);
         } catch (Throwable t) {
             try {
                 resources.close();
@@ -197,18 +213,6 @@ public final class RocksStorage implements Storage {
         return ClosedDirectory.moveAside(directory);
     }
 
-    /** Begins the new incarnation after all checks. It is written to the journal first. */
-    private void begin() throws IOException {
-        List<GroupChange> repeated = journal.repeat();
-        table.apply(journal.sequence(), repeated);
-        mark.put(journal.sequence());
-        mark.sync();
-        identity.write(directory);
-        if (!options.fsync()) {
-            LOG.warn("storage {} does not wait for the disk: a power failure may take acknowledged entries", directory);
-        }
-    }
-
     private void findSnapshots() throws IOException {
         Path snapshots = directory.resolve("snapshots");
         if (Files.isDirectory(snapshots)) {
@@ -225,9 +229,8 @@ public final class RocksStorage implements Storage {
 
     private Group newGroup(RocksLog log) throws IOException {
         SnapshotOwner owner = new SnapshotOwner(identity.storageId(), log.number());
-        DiskReserve reserve = DiskReserve.of(directory, options.journalBytesMax());
         Path path = snapshotsOf(log.group(), log.number());
-        return new Group(log, resources.add(new SnapshotDirectory(path, owner, log, reserve)));
+        return new Group(log, resources.add(new SnapshotDirectory(path, owner, log, budget.forSnapshots())));
     }
 
     private Path snapshotsOf(String name, int number) {
@@ -307,7 +310,7 @@ public final class RocksStorage implements Storage {
     /** {@inheritDoc} The reserve is the unused part of the journal, whose files are allocated in advance. */
     @Override
     public boolean hasSpace() {
-        return space.isEnough();
+        return budget.isEnough();
     }
 
     @Override
@@ -331,8 +334,9 @@ public final class RocksStorage implements Storage {
             }
             commit(List.of(GroupChange.ofName(group.log().number(), GroupNames.encodeRemoved(name))));
             groups.remove(name);
-            group.snapshots().close();
+            resources.close(group.snapshots());
             DurableFiles.deleteTree(snapshotsOf(name, group.log().number()));
+            reclaimer.removed(group.log());
         } finally {
             writing.unlock();
         }
@@ -423,6 +427,8 @@ public final class RocksStorage implements Storage {
             mark.put(journal.sequence());
             table.apply(journal.sequence(), written);
             compacted.clear();
+        } catch (StorageFullException e) {
+            throw e;
         } catch (IOException | RuntimeException | Error e) {
             throw fail(e);
         }
@@ -447,6 +453,84 @@ public final class RocksStorage implements Storage {
         }
     }
 
+    /**
+     * Moves everything that is needed of the journal to RocksDB, and deletes the files, also the one that is being
+     * filled. Writes continue meanwhile. After an exception, the logs are unchanged, and the call may be repeated.
+     */
+    void checkpoint() throws IOException {
+        writing.lock();
+        try {
+            endSegment();
+        } finally {
+            writing.unlock();
+        }
+        pool.releaseFull();
+    }
+
+    /** Call this with the lock held. */
+    private void endSegment() throws IOException {
+        refuseUnlessUsable();
+        Segment next = pool.take(Journal.BLOCK);
+        try {
+            journal.use(next);
+        } catch (IOException | RuntimeException | Error e) {
+            throw fail(e);
+        }
+        commit(List.of());
+    }
+
+    /** Frees space now, as the thread of the {@link Reclaimer} does from time to time. */
+    void reclaim() throws IOException {
+        reclaimer.look();
+    }
+
+    private final class Reclaimed implements Reclaimer.Groups {
+        @Override
+        public List<RocksLog> logs() {
+            return groups.values().stream().map(Group::log).toList();
+        }
+
+        @Override
+        public long snapshotBytes(String name) {
+            Group group = groups.get(name);
+            try {
+                return group == null
+                        ? 0
+                        : group.snapshots()
+                                .latest()
+                                .map(SnapshotStore.Stored::length)
+                                .orElse(0L);
+            } catch (UncheckedIOException damaged) {
+                return 0;
+            }
+        }
+
+        @Override
+        public void askForSnapshot(String name) {
+            RocksStorage.this.askForSnapshot(name);
+        }
+
+        @Override
+        public void tryEndSegment() throws IOException {
+            // The storage is closed with the lock held, and waits for the caller then.
+            if (writing.tryLock()) {
+                try {
+                    endSegment();
+                } finally {
+                    writing.unlock();
+                }
+            }
+        }
+    }
+
+    private void commitFloors() throws IOException {
+        try {
+            commit(List.of());
+        } catch (StorageFullException e) {
+            LOG.debug("storage {} forgets its latest compactions, which is harmless", directory, e);
+        }
+    }
+
     @Override
     public void close() throws IOException {
         writing.lock();
@@ -457,7 +541,7 @@ public final class RocksStorage implements Storage {
             closed = true;
             try (resources) {
                 if (failure == null && !compacted.isEmpty()) {
-                    commit(List.of());
+                    commitFloors();
                 }
                 // After this, the mark on disk is exact, even after a power failure.
                 mark.sync();

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
@@ -216,72 +215,6 @@ final class RocksStorageTest {
             }
         } catch (UncheckedIOException e) {
             return String.valueOf(e.getMessage()).contains("the storage is closed");
-        }
-    }
-
-    @Test
-    void refusesAllWritesAfterTheDiskWasFull() throws Exception {
-        Path small = Files.createDirectory(root.resolve("small"));
-        assumeTrue(
-                run("mount", "-t", "tmpfs", "-o", "size=24m", "tmpfs", small.toString()),
-                "needs the right to mount a small file system");
-        try {
-            Path directory = small.resolve("data");
-            long acknowledged = fill(directory);
-            Files.delete(small.resolve("ballast"));
-            RocksOptions options =
-                    RocksOptions.builder().journalBytesMax(2 << 20).build();
-            try (RocksStorage storage = RocksStorage.open(directory, SELF, options)) {
-                Log log = storage.log(GROUP);
-                assertThat(log.lastIndex()).isGreaterThanOrEqualTo(acknowledged);
-                assertThat(log.entries(1, Long.MAX_VALUE, Long.MAX_VALUE)).hasSize((int) log.lastIndex());
-                Writes.write(storage, Writes.vote("again"));
-            }
-        } finally {
-            run("umount", "-l", small.toString());
-        }
-    }
-
-    private static long fill(Path directory) throws IOException {
-        long acknowledged = 0;
-        RocksOptions options = RocksOptions.builder().journalBytesMax(4 << 20).build();
-        try (RocksStorage storage = RocksStorage.open(directory, SELF, options)) {
-            Path ballast = directory.resolveSibling("ballast");
-            Files.write(ballast, new byte[12 << 20]);
-            Log log = storage.log(GROUP);
-            IOException failure = null;
-            while (failure == null) {
-                Entry entry = new Entry(acknowledged + 1, 1, Entry.Kind.COMMANDS, Bytes.wrap(new byte[64 << 10]));
-                try {
-                    Writes.write(storage, Writes.put(List.of(entry)));
-                    acknowledged++;
-                } catch (IOException e) {
-                    failure = e;
-                }
-                assertThat(acknowledged).isLessThan(1000);
-            }
-            assertThat(failure).hasMessageContaining("a write to the log failed");
-            assertThat(log.lastIndex()).isEqualTo(acknowledged);
-            assertThat(log.entries(1, Long.MAX_VALUE, Long.MAX_VALUE)).hasSize((int) acknowledged);
-            Files.write(ballast, new byte[1]);
-            // There is free space again, but it is unknown what the failed write left on disk.
-            assertThatThrownBy(() -> Writes.write(storage, Writes.vote("late")))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("an earlier write to the log failed");
-            assertThatThrownBy(() -> storage.log("new group")).isInstanceOf(UncheckedIOException.class);
-        }
-        return acknowledged;
-    }
-
-    private static boolean run(String... command) throws Exception {
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return process.waitFor(20, TimeUnit.SECONDS) && process.exitValue() == 0;
-        } catch (IOException e) {
-            return false;
         }
     }
 

@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
 import io.consenso.spi.Storage;
+import io.consenso.spi.StorageFullException;
 import io.consenso.testkit.FailingMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,10 +120,13 @@ final class ScriptedProcess {
 
     private boolean write(int number, StorageScript.Write write) {
         try {
-            storage.write(write.batches());
+            writeWhenThereIsSpace(write);
             model = model.with(write.batches());
             say("acknowledged " + number);
             return true;
+        } catch (StorageFullException e) {
+            say("failed " + number + " " + e.getMessage());
+            return false;
         } catch (IOException | OutOfMemoryError e) {
             say("failed " + number + " " + e.getMessage());
         }
@@ -135,6 +139,19 @@ final class ScriptedProcess {
             }
         }
         return false;
+    }
+
+    /** A write that found no space has not begun, so a node repeats it. */
+    private void writeWhenThereIsSpace(StorageScript.Write write) throws IOException {
+        for (int attempt = 1; attempt < 20; attempt++) {
+            try {
+                storage.write(write.batches());
+                return;
+            } catch (StorageFullException e) {
+                say("full");
+            }
+        }
+        storage.write(write.batches());
     }
 
     private void snapshot(int number, StorageScript.Snapshot step) {

@@ -128,7 +128,7 @@ final class NodeCommand implements Callable<Integer> {
     private InetSocketAddress http;
 
     @Option(names = "--free-bytes-min", description = "Refuse writes while the disk has less free space.")
-    private long freeBytesMin = RocksOptions.defaults().freeBytesMin();
+    private Long freeBytesMin;
 
     @Option(names = "--switched", hidden = true, description = "Lets 'up' cut the node off through standard input.")
     private boolean isSwitched;
@@ -149,6 +149,10 @@ final class NodeCommand implements Callable<Integer> {
         if (listen != null) {
             network.listen(listen);
         }
+        RocksOptions.Builder storage = KvNode.storage().fsync(!noFsync);
+        if (freeBytesMin != null) {
+            storage.freeBytesMin(freeBytesMin);
+        }
         return new KvNode.Settings(
                 network.build(),
                 resp,
@@ -157,7 +161,7 @@ final class NodeCommand implements Callable<Integer> {
                 Protocol.named(engine).engine(Duration.ofMillis(electionTimeoutMillis)),
                 readMode(),
                 replicaOptions(),
-                KvNode.storage().fsync(!noFsync).freeBytesMin(freeBytesMin).build(),
+                storage.build(),
                 formWithout,
                 witnesses,
                 replaceLostStorage,

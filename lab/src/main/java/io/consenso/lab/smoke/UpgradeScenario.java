@@ -16,7 +16,7 @@ import redis.clients.jedis.Jedis;
 /**
  * The nodes of f99a2ee3 are replaced by the current build, one after the other, while clients write. Each build leads
  * the other and sends it snapshots. One node returns to the old build before the version of the group rises, and is
- * refused after it.
+ * refused after it. At the end, a remote client of f99a2ee3 uses the upgraded group.
  */
 final class UpgradeScenario implements Smoke.Scenario {
     private static final int WRITERS = 4;
@@ -54,6 +54,7 @@ final class UpgradeScenario implements Smoke.Scenario {
                 upgrade.raiseApplication();
             }
             load.check(1_000);
+            ReleasedClient.check(builds, cluster.firstAddress(), data);
             cluster.stop();
         }
     }

@@ -1,0 +1,164 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import io.consenso.spi.StorageFullException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Divides the volume of a storage. Everything that takes space asks here first. Thread-safe.
+ *
+ * <ul>
+ *   <li>The <i>reserve</i> is an eighth of the volume, or {@link RocksOptions#freeBytesMin}. With less free space,
+ *       commands are refused. Commands in progress may use one half of it, and steps that free space all of it.
+ *   <li>The journal gets a quarter of the volume, up to {@link RocksOptions#journalBytesMax}.
+ *   <li>Space is <i>short</i> when the logs take more than is free above the reserve. Until then, RocksDB has room to
+ *       rewrite all its tables. From then on, the {@link Reclaimer} frees space.
+ * </ul>
+ */
+final class SpaceBudget {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final long MIB = 1L << 20;
+
+    /** This holds the largest write of a node with default options, two files of the journal, and the reserve. */
+    static final long VOLUME_BYTES_MIN = 96 * MIB;
+
+    /** Each step needs some blocks besides its data, for example for a manifest. */
+    static final long OVERHEAD_BYTES = MIB / 4;
+
+    /** The journal consists of this many files at its maximum size, unless they would be too small or too large. */
+    private static final int SEGMENTS = 16;
+
+    /** A node writes about this much after it has noticed that space is low. */
+    private static final long SEGMENT_BYTES_MIN = 4 * MIB;
+
+    /** A checkpoint keeps a file in memory. */
+    private static final long SEGMENT_BYTES_MAX = 16 * MIB;
+
+    private static final long VALID_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final String name;
+    private final Volume volume;
+    private final RocksOptions options;
+    private final long segmentBytes;
+    private volatile long totalBytes;
+    private volatile boolean isEnough = true;
+    private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
+
+    /** @param name the node and the directory, for messages */
+    SpaceBudget(String name, Volume volume, RocksOptions options) {
+        this.name = name;
+        this.volume = volume;
+        this.options = options;
+        totalBytes = volume.totalBytes().getAsLong();
+        // A power of two, because some file systems report a size that varies.
+        long share = Long.highestOneBit(totalBytes) / SEGMENTS;
+        long fitting = Math.max(share / 4, Math.min(SEGMENT_BYTES_MIN, share));
+        long bytes = Math.min(options.journalBytesMax() / SEGMENTS, Math.min(SEGMENT_BYTES_MAX, fitting));
+        segmentBytes = Math.max(1, bytes / Journal.BLOCK) * Journal.BLOCK;
+    }
+
+    /** Refuses a volume that is too small for a new storage, unless the options are made for it. */
+    void requireVolume(Path directory) throws UnusableStorageException {
+        long needed = Math.min(VOLUME_BYTES_MIN, options.journalBytesMax());
+        if (totalBytes < needed && !options.isFreeBytesMinSet()) {
+            throw new UnusableStorageException(
+                    UnusableStorageException.Kind.FULL,
+                    directory,
+                    "a new storage needs a volume of at least " + show(needed) + ", this one has " + show(totalBytes));
+        }
+    }
+
+    /** Returns the size of a usual file of the journal. */
+    long segmentBytes() {
+        return segmentBytes;
+    }
+
+    long journalBytesMax() {
+        return Math.min(options.journalBytesMax(), totalBytes / 4);
+    }
+
+    private long reserveBytes() {
+        return options.isFreeBytesMinSet() ? options.freeBytesMin() : Math.min(options.freeBytesMin(), totalBytes / 8);
+    }
+
+    /** Returns what snapshots must leave free. */
+    DiskReserve forSnapshots() {
+        return new DiskReserve(Math.max(reserveBytes(), 2 * segmentBytes), volume.freeBytes());
+    }
+
+    long freeBytes() {
+        return volume.freeBytes().getAsLong();
+    }
+
+    /** Returns whether space would be short if the logs took so many bytes, and so many more were written. */
+    boolean isShort(long logBytes, long moreBytes) {
+        return freeBytes() - moreBytes - logBytes < reserveBytes();
+    }
+
+    /** What a step does to the free space in the end. */
+    enum Use {
+        /** It makes room for more entries. */
+        GROWING,
+
+        /** It frees at least as much as it takes. */
+        FREEING
+    }
+
+    /** Returns whether a step may write so many bytes now. */
+    boolean allows(Use use, long bytes) {
+        return freeBytes() >= neededBytes(use, bytes);
+    }
+
+    /** Throws unless a step may write so many bytes now. */
+    void require(Use use, long bytes) throws StorageFullException {
+        long needed = neededBytes(use, bytes);
+        long free = freeBytes();
+        if (free < needed) {
+            throw new StorageFullException("the log needs " + show(needed) + " of free space and has " + show(free));
+        }
+    }
+
+    private long neededBytes(Use use, long bytes) {
+        // A reserve that is set far too high refuses commands, but must not stop elections.
+        long kept = use == Use.GROWING ? Math.min(reserveBytes(), totalBytes / 8) / 2 : 0;
+        return bytes + kept + (use == Use.GROWING ? 2 : 1) * OVERHEAD_BYTES;
+    }
+
+    /** Returns a recent result of {@link #measure}. */
+    boolean isEnough() {
+        return System.nanoTime() - measuredAtNanos < VALID_NANOS ? isEnough : measure();
+    }
+
+    /** Returns whether enough space is free for commands now. Logs each change. */
+    synchronized boolean measure() {
+        totalBytes = volume.totalBytes().getAsLong();
+        long free = freeBytes();
+        long reserve = reserveBytes();
+        if (isEnough && free < reserve) {
+            isEnough = false;
+            LOG.warn(
+                    "{} has only {} MiB free. This node accepts commands again when {} MiB are free; no restart is needed",
+                    name,
+                    free / MIB,
+                    reserve / MIB + reserve / 4 / MIB);
+        } else if (!isEnough && free - reserve >= reserve / 4) {
+            isEnough = true;
+            LOG.info("{} has {} MiB free; this node accepts commands again", name, free / MIB);
+        }
+        measuredAtNanos = System.nanoTime();
+        return isEnough;
+    }
+
+    private static String show(long bytes) {
+        return bytes < 16 * MIB ? (bytes >> 10) + " KiB" : bytes / MIB + " MiB";
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
