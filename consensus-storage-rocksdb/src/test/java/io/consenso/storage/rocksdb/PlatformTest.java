@@ -15,7 +15,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -50,18 +52,32 @@ class PlatformTest {
     @Test
     @Tag("process")
     void onMacOsEachWriteAndEachFileIsForced() throws IOException {
-        List<Path> forced = forcedOn(Platform.MAC_OS);
-        assertThat(forced)
-                .filteredOn(path -> path.getParent().endsWith("journal"))
-                .hasSizeGreaterThanOrEqualTo(WRITES);
-        assertThat(forced).anyMatch(path -> path.endsWith("STORAGE.tmp"));
-        assertThat(forced).anyMatch(Files::isDirectory);
+        List<RecordedEvent> forced = forcedOn(Platform.MAC_OS);
+        assertThat(forced).filteredOn(event -> isIn(event, SegmentFile.class)).hasSizeGreaterThanOrEqualTo(WRITES);
+        for (Class<?> writer : List.of(Identity.class, Mark.class, Segment.class, SnapshotWriting.class)) {
+            assertThat(forced).as("%s", writer).anyMatch(event -> isIn(event, writer) && !isOfDirectory(event));
+        }
+        assertThat(forced).anyMatch(PlatformTest::isOfDirectory);
+    }
+
+    /** Such a call would not flush the drive on macOS. */
+    @Test
+    void noClassSyncsADescriptorItself() throws IOException {
+        for (String sources : List.of("../consensus-storage-rocksdb/src/main/java", "../cli/src/main/java")) {
+            try (Stream<Path> files = Files.walk(Path.of(sources))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    assertThat(Files.readString(file).contains("getFD().sync()"))
+                            .as("%s must call DurableFiles.sync", file)
+                            .isFalse();
+                }
+            }
+        }
     }
 
     @Test
     @Tag("process")
     void onWindowsNoDirectoryIsSynced() throws IOException {
-        assertThat(forcedOn(Platform.WINDOWS)).noneMatch(Files::isDirectory);
+        assertThat(forcedOn(Platform.WINDOWS)).noneMatch(PlatformTest::isOfDirectory);
     }
 
     @Test
@@ -88,12 +104,12 @@ class PlatformTest {
     }
 
     /** Creates a storage, writes entries and a snapshot, and reads them after a restart. */
-    private List<Path> forcedOn(Platform platform) throws IOException {
+    private List<RecordedEvent> forcedOn(Platform platform) throws IOException {
         Platform.use(platform);
         Path data = directory.resolve("data");
         Path events = directory.resolve("events.jfr");
         try (Recording recording = new Recording()) {
-            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.enable("jdk.FileForce").withoutThreshold().withStackTrace();
             recording.start();
             fill(data);
             try (RocksStorage storage = RocksStorage.open(data, SELF)) {
@@ -102,9 +118,16 @@ class PlatformTest {
             }
             recording.dump(events);
         }
-        return RecordingFile.readAllEvents(events).stream()
-                .map(event -> Path.of(event.getString("path")))
-                .toList();
+        return RecordingFile.readAllEvents(events);
+    }
+
+    private static boolean isOfDirectory(RecordedEvent force) {
+        return Files.isDirectory(Path.of(force.getString("path")));
+    }
+
+    private static boolean isIn(RecordedEvent force, Class<?> caller) {
+        return force.getStackTrace().getFrames().stream()
+                .anyMatch(frame -> frame.getMethod().getType().getName().equals(caller.getName()));
     }
 
     private static void fill(Path data) throws IOException {
