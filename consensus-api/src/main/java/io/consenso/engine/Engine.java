@@ -3,6 +3,7 @@
 package io.consenso.engine;
 
 import io.consenso.Bytes;
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -18,7 +19,7 @@ import java.util.List;
  * {@link #persisted} for each non-empty {@code persist}, in order.
  *
  * <p><b>Exceptions.</b> Any method may throw {@link InvariantViolation}, or {@link java.io.UncheckedIOException} from
- * reading the log. Both halt the replica. Invalid or outdated messages are ignored and cause no exception.
+ * reading the log. The engine is not called again after that. Invalid or outdated messages are ignored and cause no exception.
  *
  * @param <M> the engine's message type, a sealed interface
  */
@@ -92,6 +93,12 @@ public interface Engine<M> {
      * @param nanos how long this has been so
      */
     default void blockedByDisk(long nanos) {}
+
+    /**
+     * Reports that a peer knows the entry at this position to be committed. An engine that has the same entry may
+     * commit it without a leader. By default, ignored.
+     */
+    default void committedElsewhere(LogPosition position) {}
 
     /** Reports that all changes up to and including this {@link Ready#batch()} are durable. */
     void persisted(long batch);

@@ -3,6 +3,7 @@
 package io.consenso.engine;
 
 import io.consenso.Bytes;
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
@@ -90,6 +91,22 @@ public interface EngineFactory<M> {
      */
     default Log.Batch continueAlone(Boot boot, long storageId) {
         throw new UnsupportedOperationException(name() + " cannot continue a group with one replica");
+    }
+
+    /** Returns whether {@link #repair} is supported. If not, damage stops a replica. By default, false. */
+    default boolean canRepair() {
+        return false;
+    }
+
+    /**
+     * Returns the change that compacts a damaged log up to a durable snapshot, while no engine runs. It keeps each later
+     * entry that may be committed. By default, throws {@link UnsupportedOperationException}.
+     *
+     * @param log ends at the snapshot or before, or is intact from the snapshot's last entry on
+     * @param snapshot the last position of the snapshot, which is above the floor
+     */
+    default Log.Batch repair(LogView log, LogPosition snapshot) {
+        throw new UnsupportedOperationException(name() + " cannot repair a log");
     }
 
     /**

@@ -20,6 +20,7 @@ import io.consenso.spi.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ final class ApplyLane {
     private volatile long busySinceNanos = Long.MAX_VALUE;
 
     private long timerAtNanos = Long.MAX_VALUE;
+    private boolean isPaused;
     private volatile boolean closing;
     private volatile boolean stopped;
     private volatile boolean closed;
@@ -110,6 +112,9 @@ final class ApplyLane {
 
         /** Returns whether a peer is fetching or restoring a snapshot and will need the log after it. */
         boolean isSnapshotServed();
+
+        /** A committed entry cannot be read. The state is intact. */
+        void unreadable(UncheckedIOException cause);
 
         /** The replica must halt. */
         void fault(Throwable cause);
@@ -164,6 +169,27 @@ final class ApplyLane {
     void commit(long index) {
         committed = index;
         schedule();
+    }
+
+    /**
+     * Applies no entries and answers no queries until {@link #resume}. Runs the task when that is so. Snapshots are still
+     * captured and restored. Loop lane.
+     */
+    void pause(Runnable whenPaused) {
+        handOver(() -> {
+            isPaused = true;
+            whenPaused.run();
+        });
+    }
+
+    /** Continues after a pause. The applied entries are the committed ones. Loop lane. */
+    void resume() {
+        committed = applied.index();
+        handOver(() -> {
+            isPaused = false;
+            serveGranted();
+            schedule();
+        });
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
@@ -354,12 +380,17 @@ final class ApplyLane {
 
     private void applyCommitted() {
         scheduled.set(false);
-        if (stopped || closing) {
+        if (stopped || closing || isPaused) {
             return;
         }
         try {
-            long from = applied.index() + 1;
-            List<Entry> entries = tail.entries(from, committed + 1, SLICE_BYTES);
+            List<Entry> entries;
+            try {
+                entries = tail.entries(applied.index() + 1, committed + 1, SLICE_BYTES);
+            } catch (UncheckedIOException e) {
+                events.unreadable(e);
+                return;
+            }
             for (Entry entry : entries) {
                 if (closing) {
                     return;
@@ -425,6 +456,9 @@ final class ApplyLane {
     }
 
     private void serveGranted() {
+        if (isPaused) {
+            return;
+        }
         while (!granted.isEmpty() && granted.peek().atIndex() <= applied.index()) {
             List<Reads.Read> queries = granted.remove().queries();
             requests.batch(() -> queries.forEach(this::answer));

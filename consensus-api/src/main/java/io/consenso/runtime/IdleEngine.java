@@ -14,7 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** An engine that does nothing. A replica uses it until it is a member of its group. */
-record IdleEngine<M>(Progress progress) implements Engine<M> {
+sealed class IdleEngine<M> implements Engine<M> permits Repair {
+    private final Progress progress;
+
+    IdleEngine(Progress progress) {
+        this.progress = progress;
+    }
+
     /** Returns the progress of a replica that knows no leader. */
     static Progress progress(Role role, long epoch, long commitIndex, Membership membership) {
         return new Progress(

@@ -17,6 +17,15 @@ final class IntactSnapshots implements SnapshotStore {
     private final String group;
     private final SnapshotStore store;
 
+    /** The snapshot is damaged, and none of its content was returned. */
+    static final class DamagedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        DamagedException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     IntactSnapshots(Storage storage, String group) {
         this.storage = storage;
         this.group = group;
@@ -44,7 +53,11 @@ final class IntactSnapshots implements SnapshotStore {
 
     @Override
     public InputStream open(Stored snapshot) throws IOException {
-        return store.open(snapshot);
+        try {
+            return store.open(snapshot);
+        } catch (IOException e) {
+            throw isDamaged() ? new DamagedException(e) : e;
+        }
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -135,14 +136,16 @@ public final class Replica implements AutoCloseable {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, parts.self(), setup.founders(), parts.host().nanoTime());
         apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
-        SnapshotStore store = new IntactSnapshots(parts.storage(), parts.group());
-        Optional<SnapshotStore.Stored> newest =
-                parts.storage().snapshots(parts.group()).latest();
+        IntactSnapshots store = new IntactSnapshots(parts.storage(), parts.group());
+        // Only a member can be repaired. For others, the store says what is wrong.
+        Optional<SnapshotStore.Stored> newest = state.isMember()
+                ? store.latest()
+                : parts.storage().snapshots(parts.group()).latest();
         Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
         state.requireRestored(ofSnapshot, setup.founders());
         state.requireFormerVoters(parts, ofSnapshot, setup.founders());
+        newest = restoreUnlessDamaged(store, newest);
         if (newest.isPresent()) {
-            apply.restoreNow(store, newest.get());
             state.beginHistoryIfRestored(parts, newest.get().meta().index());
         }
         FrameSender frames = new FrameSender(parts, state);
@@ -159,6 +162,18 @@ public final class Replica implements AutoCloseable {
                             new ClientServer(parts, this, loop, requests.remote(), snapshots.server()));
         }
         loop.wake();
+    }
+
+    private Optional<SnapshotStore.Stored> restoreUnlessDamaged(
+            IntactSnapshots store, Optional<SnapshotStore.Stored> snapshot) throws IOException {
+        try {
+            if (snapshot.isPresent()) {
+                apply.restoreNow(store, snapshot.get());
+            }
+            return snapshot;
+        } catch (IntactSnapshots.DamagedException e) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -423,12 +438,25 @@ public final class Replica implements AutoCloseable {
         return new Health(end.isEmpty(), end.or(this::problem));
     }
 
+    /**
+     * Returns what is damaged in the stored data of this replica, until the replica has replaced it. Never waits for the
+     * disk.
+     */
+    public Optional<String> damage() {
+        return closed.get()
+                ? Optional.empty()
+                : loop.repair().or(() -> parts.storage().damage(parts.group()).map(Storage.Damage::cause));
+    }
+
     private Optional<String> problem() {
+        Optional<String> repair = loop.repair();
         long longAgo = parts.host().nanoTime() - HANGING_NANOS;
         if (parts.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
         } else if (apply.isBusySince(longAgo)) {
             return Optional.of("the state machine or a callback hangs");
+        } else if (repair.isPresent()) {
+            return repair;
         } else if (!loop.isMember()) {
             return Optional.of("not a member of the group");
         } else if (loop.progress().leader().isEmpty()) {
@@ -564,6 +592,11 @@ public final class Replica implements AutoCloseable {
         @Override
         public boolean isSnapshotServed() {
             return snapshots.server().isServing();
+        }
+
+        @Override
+        public void unreadable(UncheckedIOException cause) {
+            loop.unreadable(cause);
         }
 
         @Override
@@ -731,14 +764,15 @@ public final class Replica implements AutoCloseable {
         }
 
         /**
-         * Restores the newest snapshot and starts the replica.
+         * Restores the newest snapshot and starts the replica. If the snapshot or entries are damaged, the replica first
+         * replaces them, in the background; see {@link Replica#damage}.
          *
          * @throws IllegalStateException if the engine or the state machine is missing, if the group already has a
          *     replica on this node that is not closed, or if the node is closed
          * @throws IllegalArgumentException if this process is not a voter, if the options do not suit the voters or the
          *     longest frame of the transport, or if the stored data belongs to other voters, settings, another engine,
          *     another style or a newer version
-         * @throws IOException if the storage cannot be read or its data is damaged
+         * @throws IOException if the storage cannot be read, or has damage that no other member can replace
          */
         public Replica start() throws IOException {
             return owner == null ? borrowed.start(group, this::startOn) : startOn(owner);

@@ -26,7 +26,9 @@ import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Transport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,14 +79,23 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final DiskLag lag;
     private final StopNotices stops;
     private final SnapshotDemand demand;
+    private final SnapshotSupplier supplier;
+    private final StoredDamage damage;
 
     private final Queue<Input> inbox = new ConcurrentLinkedQueue<>();
-    private final List<Input> taken = new ArrayList<>();
+    private final Queue<Input> taken = new ArrayDeque<>();
     private final AtomicLong inboxBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong framesDropped = new AtomicLong();
-    private final Optional<SnapshotMeta> restored;
+    private Optional<SnapshotMeta> restored;
     private Engine<M> engine;
+
+    /** The engine while damage is repaired. */
+    private volatile @Nullable Repair<M> repair;
+
+    /** Whether the result of a poll is only partly processed. */
+    private boolean isProcessing;
+
     private volatile Optional<Membership> founders;
     private volatile Progress progress;
     private final Runnable running = this::run;
@@ -109,6 +120,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     /**
      * @param restored the snapshot that the state machine has restored
+     * @throws IOException if the storage has damage that cannot be repaired
      */
     ReplicaLoop(
             Replica.Parts parts,
@@ -118,7 +130,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             FrameSender frames,
             ApplyLane apply,
             Snapshots snapshots,
-            Optional<SnapshotMeta> restored) {
+            Optional<SnapshotMeta> restored)
+            throws IOException {
         this.parts = parts;
         this.setup = setup;
         this.log = log;
@@ -142,6 +155,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         ordering = new Ordering(parts, requests, setup.replication().newEntryMaker(this::execute));
         forwarder = new Forwarder(parts, requests);
         demand = new SnapshotDemand(parts.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
+        supplier = new SnapshotSupplier(parts, setup, frames, apply, demand);
+        damage = new StoredDamage(parts, setup, log, snapshots.store());
         space = new DiskSpace(parts, setup.engine());
         transfer = new LeadershipTransfer(parts, space);
         formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
@@ -158,13 +173,59 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         long now = parts.host().nanoTime();
         clock = new EngineClock(parts.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
         sleep = new Sleep(parts.self(), frames, clock, sleepAfter, timeout, now);
-        beginIfMember();
+        beginAtStart();
         clock.start(now);
+    }
+
+    private void beginAtStart() throws IOException {
+        Optional<StoredDamage.Peers> peers = damage.atStart(restored);
+        try {
+            if (peers.isEmpty()) {
+                beginIfMember();
+            }
+        } catch (UncheckedIOException e) {
+            peers = Optional.of(damage.atStart(restored).orElseThrow(() -> e));
+        }
+        peers.ifPresent(this::beginRepair);
+    }
+
+    private void beginRepair(StoredDamage.Peers peers) {
+        Repair.Parts tools =
+                new Repair.Parts(parts, setup.engine(), damage, log, apply, demand, frames, this::wakeApart);
+        Repair<M> begun = new Repair<>(tools, peers, progress);
+        engine = begun;
+        repair = begun;
+    }
+
+    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
+    private void endRepair() {
+        if (repair != null && repair.isFinished()) {
+            LOG.warn("{}: has repaired its data", parts.name());
+            restored = repair.snapshot();
+            handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
+            apply.resume();
+            engine = new IdleEngine<>(progress);
+            repair = null;
+            beginIfMember();
+        }
+    }
+
+    /** Repairs the log if a snapshot can replace the entry that cannot be read. Otherwise halts. */
+    private void repairOrHalt(UncheckedIOException cause) {
+        StoredDamage.Peers peers = damage.peersIn(progress.membership());
+        boolean isRepairable =
+                repair == null ? damage.isRepairable(apply.applied().index(), peers) : repair.coversNewDamage();
+        if (isProcessing || !damage.isInLog() || !isRepairable) {
+            halt(cause);
+        } else if (repair == null) {
+            beginRepair(peers);
+        }
+        wake();
     }
 
     /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
     private void beginIfMember() {
-        if (formation.isMember() && engine instanceof IdleEngine) {
+        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
             founders = log.stored().founders();
             engine = setup.engine()
                     .create(new EngineFactory.Boot(
@@ -207,6 +268,21 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     boolean isMember() {
         Membership members = progress.membership();
         return founders.isPresent() && log.stored().isListed() && !formation.isRemovedAfter(members);
+    }
+
+    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
+    Optional<String> repair() {
+        return Optional.ofNullable(repair).map(Repair::describe);
+    }
+
+    /** Reports that the apply lane cannot read a committed entry. Any thread. */
+    void unreadable(UncheckedIOException cause) {
+        input(() -> {
+            // A repair may have replaced the entry in the meantime.
+            if (repair == null) {
+                throw cause;
+            }
+        });
     }
 
     SnapshotDemand demand() {
@@ -320,8 +396,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     void snapshotInstalled(SnapshotMeta meta) {
         input(() -> {
             handedToApply = Math.max(handedToApply, meta.index());
-            engine.snapshotInstalled(meta);
             snapshots.transfer().restored();
+            engine.snapshotInstalled(meta);
         });
     }
 
@@ -429,13 +505,13 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             return;
         }
         try {
+            endRepair();
             takeInputs();
             long now = parts.host().nanoTime();
             engine.tick(clock.time(now));
-            for (Input input : taken) {
-                input.run();
+            while (!taken.isEmpty()) {
+                taken.remove().run();
             }
-            taken.clear();
             lag.report(engine, now);
             demand.serveStorage(engine, handedToApply);
             awaitsIdentity = false;
@@ -443,6 +519,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 awaitsIdentity = !proposeVersionAndIdentity();
                 if (!awaitsIdentity) {
                     ordering.propose(engine, progress.commitIndex());
+                    supplier.extendLog(engine, ordering, log.tail().lastIndex());
                 }
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
                 // A replica that stops could not receive the answers.
@@ -455,6 +532,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             transfer.start(engine, progress, now);
             requests.reads().ask(engine, space.isEnoughEverywhere(), now);
             process(engine.poll(), now);
+        } catch (UncheckedIOException e) {
+            repairOrHalt(e);
         } catch (Throwable t) {
             halt(t);
             return;
@@ -514,6 +593,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     private void process(Ready<M> ready, long now) {
+        isProcessing = true;
         entryBytesReceived = 0;
         if (!progress.membership().equals(ready.progress().membership())) {
             // The messages of this poll may be for new members.
@@ -546,6 +626,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
         armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
+        isProcessing = false;
     }
 
     private void sendNow(List<Ready.Send<M>> messages, long now) {
@@ -651,7 +732,8 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      * what is committed.
      */
     private boolean isIdle() {
-        return requests.isIdle()
+        return repair == null
+                && requests.isIdle()
                 && transfer.isIdle()
                 && changes.isIdle()
                 && space.refusal().isEmpty()
@@ -742,15 +824,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 }
             }
             case SNAPSHOT_REQUEST ->
-                snapshots
-                        .server()
-                        .onRequest(
-                                from,
-                                Headers.parse(content, SnapshotRequest.parser()).header());
-            case SNAPSHOT_CHUNK -> {
-                Headers.Parsed<SnapshotChunk> chunk = Headers.parse(content, SnapshotChunk.parser());
-                snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
-            }
+                onSnapshotRequest(
+                        from, Headers.parse(content, SnapshotRequest.parser()).header());
+            case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
             case STORAGE_MISMATCH ->
                 formation.onStorageMismatch(
                         from, Headers.parse(content, StorageMismatch.parser()).header());
@@ -771,6 +847,22 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
             case WAKE -> formation.tellIfRemoved(from, progress);
             case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
+        if (request.hasNeed()) {
+            supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
+        } else {
+            snapshots.server().onRequest(from, request);
+        }
+    }
+
+    private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
+        if (!SnapshotSearch.isAnswer(chunk.header())) {
+            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+        } else if (repair != null) {
+            repair.onAnswer(from, chunk.header());
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
  * @param server sends snapshots to peers
  * @param transfer fetches snapshots from peers
  */
-record Snapshots(SnapshotStore store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
+record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
     /** Connects the snapshots to the rest of the replica. */
     interface Events {
         Progress progress();
@@ -30,7 +30,7 @@ record Snapshots(SnapshotStore store, SnapshotWriter writer, SnapshotServer serv
     }
 
     static Snapshots of(
-            Replica.Parts parts, boolean isWitness, SnapshotStore store, FrameSender frames, Events events) {
+            Replica.Parts parts, boolean isWitness, IntactSnapshots store, FrameSender frames, Events events) {
         Host host = parts.host();
         Host.Lane writing = host.lane(parts.name() + "-snapshot");
         Host.Lane transferring = host.lane(parts.name() + "-transfer");

@@ -306,6 +306,12 @@ final class StoredState {
         removed.keySet().removeAll(members.members().keySet());
         if (membership.isPresent()) {
             counts.retain(members);
+            // A replica whose snapshot is lost must still know that it has peers.
+            for (PeerId peer : members.members().keySet()) {
+                boolean isFounder =
+                        group.isEmpty() || group.get().getVotersList().contains(peer.value());
+                changed |= !isFounder && !peer.equals(self) && counts.expect(peer);
+            }
         }
         membership = Optional.of(members);
         isListed = members.contains(self) && isSelf(members.member(self));

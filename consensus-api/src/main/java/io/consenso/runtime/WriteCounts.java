@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.proto.PeerStorage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -59,6 +60,16 @@ final class WriteCounts {
     long seen(PeerId peer, long storageId) {
         Seen known = seen.get(peer.value());
         return known != null && known.storageId() == storageId ? known.count() : 0;
+    }
+
+    /** Adds a member that may not have sent a message yet. Returns whether it is new. */
+    boolean expect(PeerId peer) {
+        return seen.putIfAbsent(peer.value(), new Seen(0, 0)) == null;
+    }
+
+    /** Returns the peers that were expected or heard, and are not known to be removed. */
+    List<PeerId> peers() {
+        return seen.keySet().stream().map(PeerId::of).toList();
     }
 
     /** Forgets the peers that are not among these members. */

@@ -51,6 +51,10 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
                 "1 if the replica can answer requests",
                 one -> one.health().isReady());
         meters.flag("leader", "1 if the replica leads", one -> one.status().role() == Role.LEADER);
+        meters.flag(
+                "damaged",
+                "1 until the replica has replaced damaged data",
+                one -> one.damage().isPresent());
         meters.gauge("epoch", "Changes with each election", Status::epoch);
         meters.gauge(
                 "voters",

@@ -66,6 +66,17 @@ class ReplicaMetricsTest {
     }
 
     @Test
+    void damageIsReportedUntilItIsRepaired() {
+        cluster.await(cluster.checkpoint(leader), Duration.ofSeconds(5));
+        cluster.node(leader).disk().damageSnapshot(cluster.name());
+        cluster.node(leader).disk().findDamage();
+        assertThat(values("damaged", "ready")).containsExactly(1.0, 1.0);
+
+        simulation.run(Duration.ofSeconds(1));
+        assertThat(values("damaged")).containsExactly(0.0);
+    }
+
+    @Test
     void aHaltedLeaderIsNotReportedAsLeader() {
         // Without followers, it cannot hand over first.
         cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);

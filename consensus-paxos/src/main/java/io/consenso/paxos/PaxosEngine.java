@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -189,6 +190,18 @@ final class PaxosEngine implements Engine<Message> {
     @Override
     public void blockedByDisk(long nanos) {
         proposer.blockedByDisk(nanos);
+    }
+
+    /** Two records of the same slot and ballot have the same value. A leader counts the votes by itself. */
+    @Override
+    public void committedElsewhere(LogPosition position) {
+        if (!(proposer.phase() instanceof Leading)
+                && position.index() > node.chosen()
+                && position.epoch() != Ballot.ZERO
+                && node.records().ballotAt(position.index()) == position.epoch()) {
+            learner.chosen(position.index());
+            proceed();
+        }
     }
 
     @Override

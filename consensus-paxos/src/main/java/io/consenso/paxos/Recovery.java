@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.Bytes;
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory.Boot;
@@ -12,6 +13,9 @@ import io.consenso.engine.MembershipCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Restores the state of a replica from its disk. The replica starts as a follower, even if it was the leader before.
@@ -78,6 +82,11 @@ final class Recovery {
                 new Entry(last + 1, ballot, Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), alone)));
         node.setChosen(last + 1);
         return node.drainWrite();
+    }
+
+    /** Compacts a damaged log. The records above the snapshot stay, because they are votes. */
+    static Log.Batch repair(LogPosition snapshot) {
+        return new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(snapshot));
     }
 
     /**

@@ -42,7 +42,7 @@ final class PaxosTrialTest extends TrialContract {
     @Test
     void aDiskIsReplacedOnlyWhenItsVotesAreSafeOnOtherDisks() {
         FaultSchedule schedule = FaultSchedule.parse(
-                "0.329s one-way n1+n2 0.843s; 1.787s slow-disk n3 0.272s =169; 2.266s rot-snapshot n1 0.206s;"
+                "0.329s one-way n1+n2 0.843s; 1.787s slow-disk n3 0.272s =169; 2.266s rot-vote n1 0.206s;"
                         + " 2.409s reset n2+n3; 2.485731s partition n3 1s");
         // If the members cannot change, disks are replaced with replaceLostStorage.
         Trial<?> trial = trial().faults(options -> options.withoutKinds(Set.of(FaultKind.LEAVE)));
@@ -50,7 +50,7 @@ final class PaxosTrialTest extends TrialContract {
         Campaign.Outcome outcome =
                 new Campaign(trial.schedule(schedule)).seeds(193766419512L, 1).run();
         assertThat(outcome.failures()).isEmpty();
-        assertThat(outcome.report().faults()).containsEntry(FaultKind.ROT_SNAPSHOT, 1L);
+        assertThat(outcome.report().faults()).containsEntry(FaultKind.ROT_VOTE, 1L);
     }
 
     /** The clocks drift by up to 5 %, so those of two replicas differ by less than the bound. */

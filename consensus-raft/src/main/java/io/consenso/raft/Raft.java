@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
 import java.time.Duration;
 import java.util.List;
 
@@ -63,6 +65,16 @@ public final class Raft {
         @Override
         public Log.Batch continueAlone(Boot boot, long storageId) {
             return Recovery.continueAlone(boot, options, storageId);
+        }
+
+        @Override
+        public boolean canRepair() {
+            return true;
+        }
+
+        @Override
+        public Log.Batch repair(LogView log, LogPosition snapshot) {
+            return Recovery.repair(log, snapshot);
         }
 
         @Override

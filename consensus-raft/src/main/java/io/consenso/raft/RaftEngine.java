@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -248,6 +249,20 @@ final class RaftEngine implements Engine<Message> {
             become(new Follower(node));
         } else if (nanos >= node.electionTimeoutNanos()) {
             resign();
+        }
+    }
+
+    /** Two logs with the same entry are equal up to it (3.5). A leader commits its entries by itself. */
+    @Override
+    public void committedElsewhere(LogPosition position) {
+        if (role instanceof Leader
+                || position.index() <= node.commitIndex()
+                || !node.log().contains(position)) {
+            return;
+        }
+        node.commitTo(position.index());
+        if (!node.memberships().mayCampaign() && role instanceof Candidate) {
+            become(new Follower(node));
         }
     }
 

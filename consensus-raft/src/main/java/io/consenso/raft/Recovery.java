@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory.Boot;
@@ -10,8 +11,10 @@ import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Restores the state of a replica from its disk. Throws {@link InvariantViolation} if the log, the snapshot and the
@@ -67,6 +70,17 @@ final class Recovery {
         node.append(
                 new Entry(index, node.term(), Entry.Kind.MEMBERSHIP, MembershipCodec.encode(node.membership(), alone)));
         return node.drainWrite();
+    }
+
+    /**
+     * Compacts a damaged log. The entries after the snapshot stay if they follow its last entry. Otherwise they cannot be
+     * committed, and go in the same write: afterwards, nothing would show that they do not belong there.
+     */
+    static Log.Batch repair(LogView log, LogPosition snapshot) {
+        long index = snapshot.index();
+        boolean conflicts = index < log.lastIndex() && !log.epochAt(index).equals(OptionalLong.of(snapshot.epoch()));
+        OptionalLong truncateFrom = conflicts ? OptionalLong.of(index + 1) : OptionalLong.empty();
+        return new Log.Batch(Optional.empty(), truncateFrom, List.of(), Optional.of(snapshot));
     }
 
     /** Reads the log after the snapshot, as far as it can contain changes of the members. */

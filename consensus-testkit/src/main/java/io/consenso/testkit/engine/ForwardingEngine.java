@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.engine;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
@@ -94,6 +95,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     @Override
     public void blockedByDisk(long nanos) {
         inner().blockedByDisk(nanos);
+    }
+
+    @Override
+    public void committedElsewhere(LogPosition position) {
+        inner().committedElsewhere(position);
     }
 
     @Override

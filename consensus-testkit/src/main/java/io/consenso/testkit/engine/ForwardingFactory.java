@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.engine;
 
+import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import io.consenso.spi.LogView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +64,16 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     @Override
     public Log.Batch continueAlone(Boot boot, long storageId) {
         return factory.continueAlone(boot, storageId);
+    }
+
+    @Override
+    public boolean canRepair() {
+        return factory.canRepair();
+    }
+
+    @Override
+    public Log.Batch repair(LogView log, LogPosition snapshot) {
+        return factory.repair(log, snapshot);
     }
 
     @Override

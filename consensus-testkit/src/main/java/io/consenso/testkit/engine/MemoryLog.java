@@ -9,7 +9,9 @@ import io.consenso.spi.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -21,6 +23,10 @@ import java.util.TreeSet;
 public final class MemoryLog implements Log {
     private final SortedEntries entries = new SortedEntries();
     private final TreeSet<Long> damaged = new TreeSet<>();
+
+    /** The damaged entries with which a storage still opens. */
+    private final TreeSet<Long> repairable = new TreeSet<>();
+
     private LogPosition floor = LogPosition.ZERO;
     private Optional<Bytes> hardState = Optional.empty();
     private boolean isHardStateDamaged;
@@ -33,6 +39,7 @@ public final class MemoryLog implements Log {
         MemoryLog copy = new MemoryLog();
         entries.all().forEach(copy.entries::put);
         copy.damaged.addAll(damaged);
+        copy.repairable.addAll(repairable);
         copy.floor = floor;
         copy.hardState = hardState;
         copy.isHardStateDamaged = isHardStateDamaged;
@@ -60,12 +67,14 @@ public final class MemoryLog implements Log {
             damaged.headSet(to.index(), true).clear();
             floor = to;
         });
+        repairable.retainAll(damaged);
     }
 
     /** Removes everything. */
     public void clear() {
         entries.removeFrom(Long.MIN_VALUE);
         damaged.clear();
+        repairable.clear();
         floor = LogPosition.ZERO;
         hardState = Optional.empty();
         isHardStateDamaged = false;
@@ -80,7 +89,20 @@ public final class MemoryLog implements Log {
     public void damage(long index) {
         if (entries.get(index) != null) {
             damaged.add(index);
+            repairable.remove(index);
         }
+    }
+
+    /** As {@link #damage}, but {@link #firstDamage} leaves the entry out, because a snapshot can replace it. */
+    public void damageRepairably(long index) {
+        if (entries.get(index) != null && damaged.add(index)) {
+            repairable.add(index);
+        }
+    }
+
+    /** Returns the indexes that {@link #damageRepairably} has damaged, and that are still in the log. */
+    public NavigableSet<Long> repairableDamage() {
+        return Collections.unmodifiableNavigableSet(repairable);
     }
 
     /** Damages the hard state. Does nothing if there is none. */
@@ -98,7 +120,10 @@ public final class MemoryLog implements Log {
         if (isHardStateDamaged) {
             return Optional.of("the hard state");
         }
-        return damaged.isEmpty() ? Optional.empty() : Optional.of("entry " + damaged.first());
+        return damaged.stream()
+                .filter(index -> !repairable.contains(index))
+                .findFirst()
+                .map(index -> "entry " + index);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Injects faults of disks within the limits that a group must survive, and acts as the operator who repairs them. */
@@ -28,6 +29,12 @@ final class DiskFaults {
     private final Layers<SimulatedNode, DiskOptions> speeds;
     private final Set<SimulatedNode> failing = new LinkedHashSet<>();
     private final Set<SimulatedNode> damaged = new LinkedHashSet<>();
+
+    /** The damaged nodes whose replicas must repair the damage without the operator. */
+    private final Set<SimulatedNode> repairing = new LinkedHashSet<>();
+
+    private final RandomGenerator random;
+    private long repairs;
     private final Set<SimulatedNode> lost = new LinkedHashSet<>();
     private final Set<PeerId> damagedEver = new TreeSet<>();
     private final Set<PeerId> mayHaveHalted = new TreeSet<>();
@@ -43,6 +50,7 @@ final class DiskFaults {
         this.target = target;
         this.isBeyondAtlas = isBeyondAtlas;
         this.processes = processes;
+        random = target.simulation().random("damage");
         // The options before the first fault.
         Map<SimulatedNode, DiskOptions> normal = new HashMap<>();
         target.nodes().forEach(node -> normal.put(node, node.disk().options()));
@@ -52,8 +60,17 @@ final class DiskFaults {
     Set<PeerId> mayBeHalted() {
         Set<PeerId> now = new TreeSet<>();
         failing.forEach(node -> now.add(node.peer()));
-        damaged.forEach(node -> now.add(node.peer()));
+        damaged.stream().filter(node -> !repairing.contains(node)).forEach(node -> now.add(node.peer()));
         return now;
+    }
+
+    boolean isRepairing() {
+        return !repairing.isEmpty();
+    }
+
+    /** Returns how often replicas have repaired damage. */
+    long repairs() {
+        return repairs;
     }
 
     Set<PeerId> mayHaveHalted() {
@@ -91,8 +108,11 @@ final class DiskFaults {
             }
             case ROT_FETCH -> flip(disk);
             case ROT_VOTE -> damage(node, disk::damageHardStates);
-            case ROT_ENTRY -> damage(node, () -> disk.damageEntryAt(fault.number() / 1000.0));
-            case ROT_SNAPSHOT -> damage(node, disk::damageSnapshots);
+            case ROT_ENTRY ->
+                fault.number() % 2 == 0
+                        ? damageRepairably(node, () -> disk.damageEntryRepairablyAt(fault.number() / 1000.0))
+                        : damage(node, () -> disk.damageEntryAt(fault.number() / 1000.0));
+            case ROT_SNAPSHOT -> damageRepairably(node, () -> damageSnapshots(disk));
             case LOST_DISK -> damage(node, () -> lose(node));
             case WIPED_DISK -> damage(node, this::hasJoinedOrIsLate, () -> wipe(node));
             default -> throw new IllegalArgumentException("no fault of a disk: " + fault);
@@ -131,13 +151,8 @@ final class DiskFaults {
 
     /** Damages the disk if all nodes fulfil the condition. Until a group is formed, it needs every disk. */
     private @Nullable Runnable damage(SimulatedNode node, Predicate<SimulatedNode> isReady, Damage how) {
-        if (!target.hasOperator() || !target.nodes().stream().allMatch(isReady) || !isAllowed(node) || !how.happens()) {
+        if (!isDamaged(node, isReady, how)) {
             return null;
-        }
-        damaged.add(node);
-        damagedEver.add(node.peer());
-        if (!isBeyondAtlas) {
-            target.diskDamaged(node.peer());
         }
         mayHaveHalted.add(node.peer());
         return () -> {
@@ -147,6 +162,57 @@ final class DiskFaults {
                 replace(node);
             }
         };
+    }
+
+    private boolean isDamaged(SimulatedNode node, Predicate<SimulatedNode> isReady, Damage how) {
+        if (!target.hasOperator() || !target.nodes().stream().allMatch(isReady) || !isAllowed(node) || !how.happens()) {
+            return false;
+        }
+        damaged.add(node);
+        damagedEver.add(node.peer());
+        if (!isBeyondAtlas) {
+            target.diskDamaged(node.peer());
+        }
+        return true;
+    }
+
+    private boolean damageSnapshots(SimulatedDisk disk) {
+        return random.nextBoolean() ? disk.damageSnapshots() : disk.damageSnapshotDescriptions();
+    }
+
+    /**
+     * Damages data that the replicas must repair without halting. They find the damage in a restart, in a check of the
+     * storage, or when they read the data. A check finds it in the end at the latest.
+     */
+    private @Nullable Runnable damageRepairably(SimulatedNode node, Damage how) {
+        if (isBeyondAtlas) {
+            return damage(node, how);
+        }
+        if (!isDamaged(node, this::hasJoined, how)) {
+            return null;
+        }
+        repairing.add(node);
+        int finding = random.nextInt(4);
+        if (finding < 2 && node.isUp()) {
+            node.crash();
+            node.restart();
+        } else if (finding == 2) {
+            node.disk().findDamage();
+        }
+        return () -> awaitRepair(node);
+    }
+
+    private void awaitRepair(SimulatedNode node) {
+        node.disk().findDamage();
+        if (node.disk().hasRepairableDamage() || target.isRepairing(node.peer())) {
+            target.simulation().after(OPERATOR_INTERVAL, () -> awaitRepair(node));
+            return;
+        }
+        target.simulation().note("the damage of " + node.peer() + " is repaired");
+        repairs++;
+        repairing.remove(node);
+        damaged.remove(node);
+        target.diskRepaired(node.peer());
     }
 
     private boolean hasJoined(SimulatedNode node) {

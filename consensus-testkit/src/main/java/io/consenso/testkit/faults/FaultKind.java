@@ -122,11 +122,14 @@ public enum FaultKind {
     LOW_SPACE(Part.DISK, Where.NODE, Limit.NONE, 3, "the disk of %n has too little space for %d"),
     /** A bit flips in the received part of a snapshot. The replica detects it and fetches the snapshot again. */
     ROT_FETCH(Part.DISK, Where.NODE, Limit.NONE, 1, "a bit flips in the snapshot that %n is fetching"),
-    /** A log entry on disk is damaged, at this position in thousandths. The disk is replaced in the end. */
+    /**
+     * A log entry on disk is damaged, at this position in thousandths. If the number is even, the replica must repair it.
+     * Otherwise the storage does not open any more, and the disk is replaced in the end.
+     */
     ROT_ENTRY(Part.DISK, Where.NODE, Limit.DAMAGE, 1, 0, 1_000, "entry %p/1000 of %n is damaged for %d"),
     /** The hard state on disk, such as term and vote, is damaged. The disk is replaced in the end. */
     ROT_VOTE(Part.DISK, Where.NODE, Limit.DAMAGE, 1, "the vote of %n is damaged; its disk is replaced after %d"),
-    /** The newest snapshot on disk is damaged. The disk is replaced in the end. */
+    /** The newest snapshot on disk is damaged. The replica must repair it. */
     ROT_SNAPSHOT(Part.DISK, Where.NODE, Limit.DAMAGE, 1, "the newest snapshot of %n is damaged for %d"),
     /** A node loses its power and its disk. It returns with an empty disk. */
     LOST_DISK(Part.DISK, Where.NODE, Limit.DAMAGE, 2, "%n loses power and disk, and gets an empty one after %d"),

@@ -56,6 +56,12 @@ interface FaultTarget {
     /** Tells the operator that this disk is damaged. */
     void diskDamaged(PeerId peer);
 
+    /** Tells the operator that the replicas of this node have repaired their damage. */
+    void diskRepaired(PeerId peer);
+
+    /** Returns whether a replica of this node knows of damage that it has not repaired yet. */
+    boolean isRepairing(PeerId peer);
+
     /** Returns whether the operator is changing the members. */
     boolean isChangingMembers();
 
@@ -136,6 +142,14 @@ interface FaultTarget {
 
         @Override
         public void diskDamaged(PeerId peer) {}
+
+        @Override
+        public void diskRepaired(PeerId peer) {}
+
+        @Override
+        public boolean isRepairing(PeerId peer) {
+            return false;
+        }
 
         @Override
         public boolean mayLoseDisk(PeerId peer) {

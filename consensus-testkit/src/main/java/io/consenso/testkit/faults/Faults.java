@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * disks that a group need not survive. If the schedule contains {@link FaultKind#LEAVE}, or the group has a witness, a node
  * with a damaged disk is removed from the group and joins it with an empty disk. Then the damaged disks are a minority of
  * all voters that decide or were requested. Otherwise one disk is damaged at a time, and it is replaced only while all other
- * replicas have all data, as {@code replaceLostStorage} requires. The node is down until then.
+ * replicas have all data, as {@code replaceLostStorage} requires. The node is down until then. Damage that a
+ * snapshot can replace counts in the same way, but the replica must repair it by itself, and must not halt.
  */
 public final class Faults {
     private final FaultTarget target;
@@ -90,10 +91,18 @@ public final class Faults {
         return target.areAllMembers();
     }
 
-    /** Returns how often the members were changed, and which faults occurred meanwhile. */
+    /** Returns whether a disk has damage that its replicas must repair by themselves. */
+    public boolean isRepairing() {
+        return disks.isRepairing();
+    }
+
+    /** Returns how often the members were changed, which faults occurred meanwhile, and how often damage was repaired. */
     public Map<String, Long> effects() {
         Map<String, Long> effects = new TreeMap<>(duringChanges);
         effects.putAll(target.effects());
+        if (disks.repairs() > 0) {
+            effects.put("damage repaired by the replica", disks.repairs());
+        }
         return effects;
     }
 

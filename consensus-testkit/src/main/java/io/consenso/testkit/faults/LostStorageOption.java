@@ -30,6 +30,10 @@ final class LostStorageOption {
         isInRepair = true;
     }
 
+    void diskRepaired() {
+        isInRepair = false;
+    }
+
     boolean hasRecovered(PeerId peer) {
         Goal goal = goals.get(peer);
         isInRepair = goal != null && !hasStored(peer, goal);

@@ -3,6 +3,7 @@
 package io.consenso.testkit.faults;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.MemberSetup;
 import io.consenso.testkit.simulation.MembershipOperator;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -92,6 +93,18 @@ final class ReplicaGroups implements FaultTarget {
         option.diskDamaged();
         operators.forEach(operator -> operator.diskDamaged(peer));
         leavesFirst.put(peer, procedures != Procedures.ALL || random.nextBoolean());
+    }
+
+    @Override
+    public void diskRepaired(PeerId peer) {
+        option.diskRepaired();
+        operators.forEach(operator -> operator.diskRepaired(peer));
+    }
+
+    @Override
+    public boolean isRepairing(PeerId peer) {
+        return groups.stream()
+                .anyMatch(group -> group.replica(peer).flatMap(Replica::damage).isPresent());
     }
 
     @Override

@@ -22,7 +22,9 @@ final class DiskSnapshots {
         DiskSnapshots copy = new DiskSnapshots();
         for (Complete one : complete) {
             if (one.safeAt <= now) {
-                copy.complete.add(new Complete(one.stored, one.content, Long.MIN_VALUE, one.damaged));
+                Complete same = new Complete(one.stored, one.content, Long.MIN_VALUE, one.damaged);
+                same.isDescriptionDamaged = one.isDescriptionDamaged;
+                copy.complete.add(same);
             }
         }
         return copy;
@@ -64,6 +66,33 @@ final class DiskSnapshots {
         }
     }
 
+    void damageLatestDescription() {
+        damageLatest();
+        if (!complete.isEmpty()) {
+            complete.get(complete.size() - 1).isDescriptionDamaged = true;
+        }
+    }
+
+    /** Returns whether the snapshot that is visible at that time is damaged. */
+    boolean isDamaged(long now) {
+        Complete latest = latest(now);
+        return latest != null && latest.damaged;
+    }
+
+    boolean isDescriptionDamaged(long now) {
+        Complete latest = latest(now);
+        return latest != null && latest.isDescriptionDamaged;
+    }
+
+    /** Returns whether a damaged snapshot is visible at that time or later. */
+    boolean isOrWillBeDamaged(long now) {
+        return isDamaged(now) || isDamaged(Long.MAX_VALUE);
+    }
+
+    void deleteAll() {
+        complete.clear();
+    }
+
     /** Flips a bit in the received part of a snapshot. Returns false if there is none. */
     boolean damageFetch(RandomGenerator random) {
         Partial partial = fetching;
@@ -102,6 +131,7 @@ final class DiskSnapshots {
         final Stored stored;
         final Bytes content;
         boolean damaged;
+        private boolean isDescriptionDamaged;
         private long safeAt;
 
         Complete(Stored stored, Bytes content, long safeAt, boolean damaged) {

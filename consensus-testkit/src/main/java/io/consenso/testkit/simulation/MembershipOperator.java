@@ -112,6 +112,11 @@ public final class MembershipOperator {
         watch();
     }
 
+    /** Records that the replica has repaired the damage by itself. */
+    public void diskRepaired(PeerId peer) {
+        repairs.remove(peer, Disk.DAMAGED);
+    }
+
     /** Begins to remove a node with a damaged disk from the group. */
     public void discardDisk(PeerId peer) {
         repairs.put(peer, Disk.DISCARDED);

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Damage is detected as in the storage on RocksDB: opening a storage checks the logs and hard states of all groups.
  * A damaged log, and the disk of another node, make every read of the next process fail. An entry that is damaged while
- * a process runs throws when it is read.
+ * a process runs throws when it is read. With a damaged snapshot, or after {@link #damageEntryRepairably}, the storage
+ * opens, and reports the damage once it has read the data.
  */
 public final class SimulatedDisk {
     /** The operating system writes within this time if nobody syncs. */
@@ -122,6 +125,34 @@ public final class SimulatedDisk {
         safeLog(group).damage(index);
     }
 
+    /** Damages an entry so that a snapshot can replace it. Reading it throws from now on. */
+    public void damageEntryRepairably(String group, long index) {
+        log(group).damageRepairably(index);
+        safeLog(group).damageRepairably(index);
+    }
+
+    /** Lets the running process find all damage that a snapshot can replace, as a check in the background does. */
+    public void findDamage() {
+        if (opened != null) {
+            List.copyOf(logs.keySet()).forEach(opened.known()::findInLog);
+            List.copyOf(snapshots.keySet()).forEach(opened.known()::findInSnapshot);
+        }
+    }
+
+    /** Returns whether an entry or a snapshot is damaged that a snapshot can replace. */
+    public boolean hasRepairableDamage() {
+        return Stream.concat(logs.values().stream(), safeLogs.values().stream())
+                        .anyMatch(log -> !log.repairableDamage().isEmpty())
+                || snapshots.values().stream().anyMatch(group -> group.isOrWillBeDamaged(simulation.now()));
+    }
+
+    /** Lets the storage of the running process ask once for a snapshot of the group, as it does when space is short. */
+    public void askForSnapshot(String group) {
+        if (opened != null) {
+            opened.known().askForSnapshot(group);
+        }
+    }
+
     /** Damages the group's hard state, if there is one. The next process cannot open the log. */
     public void damageHardState(String group) {
         log(group).damageHardState();
@@ -131,6 +162,17 @@ public final class SimulatedDisk {
     /** Damages the group's newest snapshot. Opening or reading it throws from now on. */
     public void damageSnapshot(String group) {
         snapshots(group).damageLatest();
+    }
+
+    /** As {@link #damageSnapshot}, but the position and the members of the snapshot are lost, too. */
+    public void damageSnapshotDescription(String group) {
+        snapshots(group).damageLatestDescription();
+    }
+
+    /** Deletes the snapshots of a group. The node must be down. */
+    public void deleteSnapshots(String group) {
+        requireUnused();
+        snapshots(group).deleteAll();
     }
 
     /** Flips a bit in the received part of a snapshot. Returns false if there is none. */
@@ -221,11 +263,20 @@ public final class SimulatedDisk {
 
     /** Damages the entry at this share of the first log that has entries. Returns false if there is none. */
     public boolean damageEntryAt(double share) {
+        return atShare(share, this::damageEntry);
+    }
+
+    /** As {@link #damageEntryAt}, but a snapshot can replace the entry. */
+    public boolean damageEntryRepairablyAt(double share) {
+        return atShare(share, this::damageEntryRepairably);
+    }
+
+    private boolean atShare(double share, ObjLongConsumer<String> damage) {
         for (Map.Entry<String, MemoryLog> log : logs.entrySet()) {
             List<Entry> entries = log.getValue().all();
             if (!entries.isEmpty()) {
                 int position = (int) Math.min(entries.size() - 1, share * entries.size());
-                damageEntry(log.getKey(), entries.get(position).index());
+                damage.accept(log.getKey(), entries.get(position).index());
                 return true;
             }
         }
@@ -243,6 +294,12 @@ public final class SimulatedDisk {
         boolean isAny = snapshots.values().stream().anyMatch(DiskSnapshots::isAny);
         snapshots.values().forEach(DiskSnapshots::damageLatest);
         return isAny;
+    }
+
+    /** As {@link #damageSnapshots}, but the position and the members of each snapshot are lost, too. */
+    public boolean damageSnapshotDescriptions() {
+        snapshots.values().forEach(DiskSnapshots::damageLatestDescription);
+        return damageSnapshots();
     }
 
     /** Flips a bit in every incomplete transfer of a snapshot. Returns false if there is none. */
@@ -308,6 +365,9 @@ public final class SimulatedDisk {
         requireUnused();
         SimulatedStorage storage = new SimulatedStorage(process, this, damage());
         opened = storage;
+        if (hasRepairableDamage()) {
+            List.copyOf(logs.keySet()).forEach(storage.known()::findAtStart);
+        }
         return storage;
     }
 

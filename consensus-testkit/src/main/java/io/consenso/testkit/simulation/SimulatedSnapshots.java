@@ -5,10 +5,12 @@ package io.consenso.testkit.simulation;
 import io.consenso.Bytes;
 import io.consenso.SnapshotMeta;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Storage.Damage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /** The snapshots of a group as one process sees them. */
@@ -25,6 +27,10 @@ final class SimulatedSnapshots implements SnapshotStore {
 
     @Override
     public Optional<Stored> latest() {
+        if (disk.isDescriptionDamaged(now())
+                && storage.damage(group).filter(Damage::isInSnapshot).isPresent()) {
+            throw new UncheckedIOException(new IOException("the checksum of the snapshot does not match"));
+        }
         return Optional.ofNullable(disk.latest(now())).map(found -> found.stored);
     }
 
@@ -61,6 +67,7 @@ final class SimulatedSnapshots implements SnapshotStore {
             throw new IOException("snapshot " + snapshot.meta().position() + " of " + group + " is gone");
         }
         if (found.damaged) {
+            storage.known().findInSnapshot(group);
             throw new IOException("the checksum of snapshot " + snapshot.meta().position() + " does not match");
         }
         return found.content;

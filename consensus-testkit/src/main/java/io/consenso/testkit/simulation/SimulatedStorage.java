@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class SimulatedStorage implements Storage {
     private final SimulatedDisk disk;
     private final Map<String, SimulatedSnapshots> snapshots = new LinkedHashMap<>();
     private final Optional<String> damage;
+    private final KnownDamage known;
     private @Nullable IOException failure;
     private boolean closed;
 
@@ -33,6 +35,7 @@ final class SimulatedStorage implements Storage {
         this.process = process;
         this.disk = disk;
         this.damage = damage;
+        known = new KnownDamage(process, disk);
     }
 
     @Override
@@ -46,7 +49,7 @@ final class SimulatedStorage implements Storage {
         if (damage.isPresent()) {
             throw new UncheckedIOException(new IOException(damage.get()));
         }
-        return disk.log(group);
+        return known.log(group);
     }
 
     @Override
@@ -65,6 +68,20 @@ final class SimulatedStorage implements Storage {
     @Override
     public boolean hasSpace() {
         return disk.hasSpace();
+    }
+
+    @Override
+    public void onSnapshotNeeded(Consumer<String> listener) {
+        known.onSnapshotNeeded(listener);
+    }
+
+    @Override
+    public Optional<Damage> damage(String group) {
+        return known.of(group);
+    }
+
+    KnownDamage known() {
+        return known;
     }
 
     @Override

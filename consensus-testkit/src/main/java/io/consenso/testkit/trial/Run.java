@@ -275,6 +275,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
      */
     private long serves() {
         groups.forEach(GroupChecks::electsALeader);
+        awaitRepairs();
         awaitAllMembers();
         long settledAt = simulation.now() + first.timeouts(5).toNanos();
         for (GroupChecks<S> group : groups) {
@@ -283,6 +284,15 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
             group.requireNone(group.costs().excessInstallations());
         }
         return settledAt;
+    }
+
+    /** Waits until the replicas have repaired the damage that needs no operator. */
+    private void awaitRepairs() {
+        if (faults().isRepairing() && !verdict.poll(() -> !faults().isRepairing(), first.timeoutsToCatchUp(150))) {
+            throw new AssertionError(groups.stream()
+                    .map(group -> group.cluster().describe())
+                    .collect(Collectors.joining(System.lineSeparator(), "damage is not repaired: ", "")));
+        }
     }
 
     /** Waits until the operator has added all removed replicas. */

@@ -36,6 +36,7 @@ final class RuntimeMutants {
                         VersionMutants.all(),
                         TimerMutants.all(),
                         IdentityMutants.all(),
+                        RepairMutants.all(),
                         MembershipMutants.runtime(),
                         OperationMutants.all())
                 .flatMap(List::stream)

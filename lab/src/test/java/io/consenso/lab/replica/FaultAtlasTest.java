@@ -64,8 +64,15 @@ class FaultAtlasTest extends ReplicaTest {
     }
 
     @Test
-    void aReplicaWithADamagedSnapshotDoesNotStartUntilTheDiskIsReplaced() {
-        isReplaced("rot-snapshot n2 4s");
+    void aReplicaRepairsADamagedSnapshotAndADamagedEntryWithoutAnOperator() {
+        Faults faults = apply("1.499s rot-snapshot n2 1s; 1.5s crash n2 0.5s; 4s rot-entry n2 1s =998");
+        load(7_000);
+        assertThat(faults.effects()).containsEntry("damage repaired by the replica", 2L);
+        assertThat(faults.isRepairing()).isFalse();
+        assertThat(faults.mayHaveHalted()).isEmpty();
+        assertThat(faults.replaced()).isEmpty();
+        assertThat(cluster.halted()).isEmpty();
+        assertThatAllIsWell();
     }
 
     private void isReplaced(String rot) {

@@ -741,25 +741,6 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     @Test
-    void aDamagedSnapshotStopsTheStartWithAClearMessage() {
-        PeerId leader = start(3);
-        PeerId damaged = others(leader).get(0);
-        proposeMany(leader, 10, "a");
-        cluster.awaitConverged(SOON);
-        checkpoint(damaged);
-        cluster.crash(damaged);
-        node(damaged).disk().damageSnapshot(GROUP);
-        cluster.restart(damaged);
-        run(100);
-        assertThat(cluster.replica(damaged)).isEmpty();
-        assertThat(cluster.halted().get(damaged))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("checksum")
-                .hasMessageContaining("snapshot");
-        propose(leader, "the others go on");
-    }
-
-    @Test
     void r34_anIdleGroupBringsAReplicaThatWasAwayUpToDate() {
         for (int trailing : new int[] {0, 1_000}) {
             options.trailingEntries(trailing);

@@ -1,0 +1,83 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.GroupIdentity;
+import io.consenso.LogPosition;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Engine;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotNeed;
+import io.consenso.runtime.proto.SnapshotSupply;
+import io.consenso.spi.Frame;
+import java.util.Optional;
+
+/** Answers the {@link SnapshotSearch} of a damaged peer. This needs no leader. Loop lane only. */
+final class SnapshotSupplier {
+    private static final int EMPTY_ENTRIES_MAX = 256;
+
+    private final Replica.Parts parts;
+    private final GroupSetup<?> setup;
+    private final FrameSender frames;
+    private final ApplyLane apply;
+    private final SnapshotDemand demand;
+
+    /** The highest index that a peer needs in a snapshot, since the last call of {@link #extendLog}. */
+    private long neededIndex;
+
+    SnapshotSupplier(
+            Replica.Parts parts, GroupSetup<?> setup, FrameSender frames, ApplyLane apply, SnapshotDemand demand) {
+        this.parts = parts;
+        this.setup = setup;
+        this.frames = frames;
+        this.apply = apply;
+        this.demand = demand;
+    }
+
+    /** Offers the newest snapshot. If it is too old, takes one for the next request. A witness has no state to offer. */
+    void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, long commitIndex) {
+        GroupIdentity own = parts.identity().get().orElseThrow();
+        if (setup.isWitness() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
+            return;
+        }
+        SnapshotSupply.Builder supply = SnapshotSupply.newBuilder().setIdentity(IdentityCodec.encode(own));
+        long index = Math.max(1, need.getIndexMin());
+        Optional<SnapshotMeta> covering = demand.covering(index);
+        if (covering.isPresent()) {
+            SnapshotMeta meta = covering.get();
+            supply.setIndex(meta.index())
+                    .setEpoch(meta.epoch())
+                    .setMembership(MembershipCodec.toByteString(meta.membership()));
+        } else if (apply.applied().index() >= index) {
+            demand.take();
+        } else {
+            neededIndex = Math.max(neededIndex, index);
+            for (LogEnd end : need.getCommittedList()) {
+                if (end.getIndex() > commitIndex && end.getEpoch() > 0) {
+                    engine.committedElsewhere(new LogPosition(end.getIndex(), end.getEpoch()));
+                }
+            }
+        }
+        SnapshotChunk answer = SnapshotChunk.newBuilder()
+                .setCommitIndex(commitIndex)
+                .setSupply(supply)
+                .build();
+        frames.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(answer)));
+    }
+
+    /**
+     * Lets a leader append entries without effect if its log ends before the entry that a peer needs. That entry of the
+     * peer was never committed, and an idle group would never reach its index.
+     */
+    void extendLog(Engine<?> engine, Ordering ordering, long lastIndex) {
+        long missing = Math.min(neededIndex - lastIndex, EMPTY_ENTRIES_MAX);
+        neededIndex = 0;
+        for (int i = 0; i < missing; i++) {
+            ordering.propose(
+                    engine, EntryCodec.encode(setup.replication().style(), apply.version(), Optional.empty(), 0));
+        }
+    }
+}
