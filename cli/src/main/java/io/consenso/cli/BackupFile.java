@@ -11,8 +11,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -31,17 +29,11 @@ record BackupFile(Path path) {
         if (Files.isDirectory(path)) {
             throw new IllegalArgumentException(path + " is a directory; name a file");
         }
-        Path partial = Files.createFile(
-                Path.of(path + "." + HexFormat.of().toHexDigits(new SecureRandom().nextInt()) + ".partial"));
-        // For a signal that ends the process.
-        partial.toFile().deleteOnExit();
-        try {
-            Backup backup = write(partial, source);
-            new BackupFile(partial).verify();
-            DurableFiles.rename(partial, path);
+        try (PartialFile partial = new PartialFile(path)) {
+            Backup backup = write(partial.path(), source);
+            new BackupFile(partial.path()).verify();
+            partial.commit();
             return backup;
-        } finally {
-            Files.deleteIfExists(partial);
         }
     }
 

@@ -54,6 +54,16 @@ class BackupFileTest {
     }
 
     @Test
+    void aFinishedWriterLeavesTheFileOfTheNextOneAlone() throws IOException {
+        PartialFile first = new PartialFile(file.path());
+        first.commit();
+        try (PartialFile second = new PartialFile(file.path())) {
+            first.close();
+            assertThat(second.path()).exists();
+        }
+    }
+
+    @Test
     @Tag("process")
     void theNameOfABackupIsSynced() throws IOException {
         Path events = directory.resolve("events.jfr");

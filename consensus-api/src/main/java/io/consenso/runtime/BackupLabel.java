@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 final class BackupLabel {
     private static final int FIELD = 2047;
-    private static final int TAG = FIELD << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int TAG = (FIELD << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int NAME_BYTES_MAX = 1 << 16;
 
     /** Three varints precede the name. */
