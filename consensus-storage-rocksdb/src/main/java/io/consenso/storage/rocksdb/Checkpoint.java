@@ -55,15 +55,28 @@ final class Checkpoint {
      * @param use what happens to the segments afterwards
      */
     void run(List<Segment> leaving, long from, SpaceBudget.Use use) throws IOException {
+        boolean rebuilds = database.isDamaged();
+        try {
+            run(leaving, from, use, rebuilds);
+        } catch (IOException e) {
+            // A compaction that meets a damaged table makes the next write fail.
+            if (rebuilds || !database.noteIfDamage(e)) {
+                throw e;
+            }
+            run(leaving, from, use, true);
+        }
+    }
+
+    private void run(List<Segment> leaving, long from, SpaceBudget.Use use, boolean rebuilds) throws IOException {
         Set<Segment> segments = new HashSet<>(leaving);
         List<LogMove> moves = new ArrayList<>();
         Map<Integer, Bytes> names;
         long sequence;
         synchronized (table) {
             for (RocksLog log : table.logs()) {
-                log.move(segments).ifPresent(moves::add);
+                log.move(segments, rebuilds).ifPresent(moves::add);
             }
-            names = table.changedNames();
+            names = rebuilds ? table.allNames() : table.changedNames();
             sequence = table.sequence();
         }
         List<Integer> removed = new ArrayList<>();
@@ -87,7 +100,11 @@ final class Checkpoint {
             for (LogMove move : moves) {
                 move.addTo(batch, reader);
             }
-            database.write(batch);
+            if (rebuilds) {
+                DatabaseRebuild.run(database, moves, batch);
+            } else {
+                database.write(batch);
+            }
         } catch (RocksDBException e) {
             throw new IOException("moving entries from the journal to RocksDB failed: " + e.getMessage(), e);
         }
@@ -95,6 +112,9 @@ final class Checkpoint {
             moves.forEach(LogMove::complete);
             table.namesStored(names);
             table.logs().forEach(log -> log.moved(segments));
+        }
+        if (rebuilds) {
+            return;
         }
         for (int group : removed) {
             database.dropFiles(Keys.of(group, 0), Keys.of(group, Long.MAX_VALUE));

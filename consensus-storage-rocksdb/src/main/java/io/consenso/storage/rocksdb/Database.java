@@ -73,6 +73,7 @@ final class Database implements AutoCloseable {
     private final List<CompactRangeOptions> compactions = new ArrayList<>(1);
 
     private volatile boolean mayCompact = true;
+    private volatile boolean isDamaged;
     private boolean closed;
 
     /** What the open instance of RocksDB does. */
@@ -99,7 +100,7 @@ final class Database implements AutoCloseable {
         scans = keep(natives, new ReadOptions().setFillCache(false).setReadaheadSize(2 * MIB));
         writes = keep(natives, new WriteOptions().setDisableWAL(true));
         flush = keep(natives, new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true));
-        db = openInstance(mode);
+        db = openInstance(mode, directory);
     }
 
     /**
@@ -140,18 +141,22 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private RocksDB openInstance(Mode wanted) throws RocksDBException {
+    private RocksDB openInstance(Mode wanted, Path path) throws RocksDBException {
         return wanted == Mode.READ_ONLY
-                ? RocksDB.openReadOnly(options, directory.toString())
-                : RocksDB.open(options, directory.toString());
+                ? RocksDB.openReadOnly(options, path.toString())
+                : RocksDB.open(options, path.toString());
     }
 
     /** Opens another instance before it closes the current one. So reads continue, also if this fails. */
     private void replace(Mode wanted) throws RocksDBException, IOException {
+        replace(wanted, directory);
+    }
+
+    private void replace(Mode wanted, Path path) throws RocksDBException, IOException {
         RocksDB other;
         try (Shared ignored = enter()) {
             options.setCreateIfMissing(false).setErrorIfExists(false);
-            other = openInstance(wanted);
+            other = openInstance(wanted, path);
         }
         try {
             cancelCompaction();
@@ -287,6 +292,7 @@ final class Database implements AutoCloseable {
                 }
             }
         } catch (RocksDBException e) {
+            noteIfDamage(e);
             throw new IOException("compacting RocksDB failed: " + e.getMessage(), e);
         }
     }
@@ -306,6 +312,47 @@ final class Database implements AutoCloseable {
             for (Path note : notes) {
                 Files.deleteIfExists(note);
             }
+        }
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Returns whether a table is known to be damaged, so that the database needs a {@link DatabaseRebuild}. */
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    void noteDamage() {
+        isDamaged = true;
+    }
+
+    /** Returns whether RocksDB has failed at a damaged table, and remembers that. An invalid value does not count. */
+    boolean noteIfDamage(Exception failure) {
+        boolean isDamage = !(failure instanceof DamagedRecordException) && Diagnosis.isDamage(failure);
+        if (isDamage) {
+            noteDamage();
+        }
+        return isDamage;
+    }
+
+    /** Reads from a copy of the database, which is about to get the name of this one. */
+    synchronized void readFrom(Path copy) throws RocksDBException, IOException {
+        replace(Mode.READ_ONLY, copy);
+    }
+
+    /** Reports that the copy has the name of this database. */
+    void rebuilt() {
+        isDamaged = false;
+    }
+
+    /** Returns the files of the tables. */
+    List<Path> tables() throws IOException {
+        try (Shared ignored = enter()) {
+            return db.getLiveFilesMetaData().stream()
+                    .map(table -> directory.resolve(table.fileName().replace("/", "")))
+                    .toList();
         }
     }
 

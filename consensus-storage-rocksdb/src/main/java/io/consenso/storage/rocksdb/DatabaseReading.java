@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the groups in RocksDB into the table when a storage is opened, and checks every record. */
 final class DatabaseReading {
@@ -38,22 +39,67 @@ final class DatabaseReading {
                 present = cursor.next();
             }
             for (int number : groups) {
-                readLog(cursor, table.log(number));
+                try {
+                    readLog(cursor, table.log(number));
+                } catch (IOException e) {
+                    // A cursor ends at a damaged block, which may not even contain a needed key.
+                    if (!database.noteIfDamage(e)) {
+                        throw e;
+                    }
+                    readKeyByKey(table.log(number));
+                }
             }
         }
     }
 
     private void readLog(Cursor cursor, RocksLog log) throws IOException {
         byte[] key = Keys.of(log.number(), 0);
-        if (!cursor.seek(key) || !Arrays.equals(cursor.key(), key)) {
-            throw new DamagedRecordException("the record of group '" + log.group() + "' is missing");
-        }
-        GroupRecord record = GroupRecord.decode(log.group(), key, cursor.value());
+        boolean isFound = cursor.seek(key) && Arrays.equals(cursor.key(), key);
+        GroupRecord record = groupRecord(log, isFound ? cursor.value() : null);
         // Deleted entries may be visible again below the floor.
         boolean present = cursor.seek(Keys.of(log.number(), record.floor().index() + 1));
-        EpochRuns entries = entries(cursor, present, log);
+        load(log, record, entries(cursor, present, log), 0);
+    }
+
+    private void readKeyByKey(RocksLog log) throws IOException {
+        GroupRecord record = groupRecord(log, database.get(Keys.of(log.number(), 0)));
+        EpochRuns runs = EpochRuns.EMPTY;
+        long unreadable = 0;
+        for (long index = record.floor().index() + 1; index <= record.last(); index++) {
+            Entry entry;
+            try {
+                byte[] stored = database.get(Keys.of(log.number(), index));
+                if (stored == null) {
+                    continue;
+                }
+                entry = EntryRecord.decodeWithoutPayload(log.group(), log.number(), index, ByteBuffer.wrap(stored));
+            } catch (IOException e) {
+                if (!database.noteIfDamage(e)) {
+                    throw e;
+                }
+                entry = EntryRecord.damaged(index);
+                unreadable++;
+            }
+            log.note(entry);
+            runs = runs.with(index, entry.epoch());
+        }
+        load(log, record, runs, unreadable);
+    }
+
+    private static GroupRecord groupRecord(RocksLog log, byte @Nullable [] stored) throws DamagedRecordException {
+        if (stored == null) {
+            throw new DamagedRecordException("the record of group '" + log.group() + "' is missing");
+        }
+        return GroupRecord.decode(log.group(), Keys.of(log.number(), 0), stored);
+    }
+
+    /** @param unreadable how many of the entries are in damaged blocks, where the log may also have holes */
+    private static void load(RocksLog log, GroupRecord record, EpochRuns entries, long unreadable)
+            throws DamagedRecordException {
         long last = Math.max(record.floor().index(), entries.last());
-        if (last != record.last() || entries.count() != record.count()) {
+        if (last != record.last()
+                || entries.count() < record.count()
+                || entries.count() - unreadable > record.count()) {
             throw new DamagedRecordException("group '" + log.group() + "' has lost entries: expected " + record.count()
                     + " up to index " + record.last() + ", found " + entries.count() + " up to index " + last);
         }

@@ -37,32 +37,43 @@ final class EntryRecord {
     /** Decodes an entry. The entry keeps the array. */
     static Entry decode(String group, int number, long index, byte[] record) throws DamagedRecordException {
         ByteBuffer buffer = ByteBuffer.wrap(record);
-        long epoch = verify(group, number, index, buffer);
+        if (!isIntact(number, index, buffer)) {
+            throw new DamagedRecordException(group, index, "checksum mismatch");
+        }
+        long epoch = epoch(group, index, buffer);
         return new Entry(index, epoch, KINDS[record[KIND]], Bytes.wrap(record, HEADER, record.length - HEADER));
     }
 
-    /** Checks and decodes the entry that fills the buffer. Returns it with an empty payload. */
+    /** Checks and decodes the entry that fills the buffer. Returns it with an empty payload, or as {@link #damaged}. */
     static Entry decodeWithoutPayload(String group, int number, long index, ByteBuffer record)
             throws DamagedRecordException {
-        long epoch = verify(group, number, index, record);
-        return new Entry(index, epoch, KINDS[record.get(KIND)], Bytes.EMPTY);
+        if (!isIntact(number, index, record)) {
+            return damaged(index);
+        }
+        return new Entry(index, epoch(group, index, record), KINDS[record.get(KIND)], Bytes.EMPTY);
     }
 
-    /** Checks the record in the buffer and returns its epoch. Changes the buffer's position. */
-    static long verify(String group, int number, long index, ByteBuffer record) throws DamagedRecordException {
-        if (record.remaining() < HEADER) {
-            throw new DamagedRecordException(group, index, "it has " + record.remaining() + " bytes");
-        }
-        int start = record.position();
-        int stored = record.getInt(start);
-        long epoch = record.getLong(start + EPOCH);
-        int kind = record.get(start + KIND);
+    /** Returns the placeholder for an entry that cannot be read. It is never returned to a reader of the log. */
+    static Entry damaged(long index) {
+        return new Entry(index, DamagedEntries.UNKNOWN_EPOCH, Entry.Kind.NOOP, Bytes.EMPTY);
+    }
+
+    /** Returns whether the record that fills the buffer has the right checksum. */
+    static boolean isIntact(int number, long index, ByteBuffer record) {
+        return record.limit() >= HEADER && mismatch(number, index, record) == 0;
+    }
+
+    /** Returns the bits in which the stored checksum of the record differs from that of its bytes. */
+    static int mismatch(int number, long index, ByteBuffer record) {
         CRC32C crc = new CRC32C();
         crc.update(Keys.of(number, index));
-        crc.update(record.position(start + EPOCH));
-        if (stored != (int) crc.getValue()) {
-            throw new DamagedRecordException(group, index, "checksum mismatch");
-        }
+        crc.update(record.position(EPOCH));
+        return record.getInt(0) ^ (int) crc.getValue();
+    }
+
+    private static long epoch(String group, long index, ByteBuffer record) throws DamagedRecordException {
+        long epoch = record.getLong(EPOCH);
+        int kind = record.get(KIND);
         // The checksum is right, so a newer version may have written this.
         if (kind < 0 || kind >= KINDS.length || epoch < 1) {
             throw new DamagedRecordException(group, index, "unknown kind " + kind + " or epoch " + epoch);

@@ -87,6 +87,25 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
 
     /** Reads the next change of a record, without the payloads of its entries. Changes the position of the buffer. */
     static GroupChange decode(ByteBuffer record, Segment segment, long recordAt) throws DamagedRecordException {
+        List<Entry> entries = new ArrayList<>();
+        Runs places = new Runs(segment, recordAt);
+        GroupChange change = read(record, (group, index, at, entry) -> {
+            entries.add(EntryRecord.decodeWithoutPayload("number " + group, group, index, entry));
+            places.add(index, at - JournalRun.PREFIX, at + entry.limit());
+        });
+        Log.Batch rest = change.batch;
+        Log.Batch batch = new Log.Batch(rest.hardState(), rest.truncateFrom(), entries, rest.compactTo());
+        return new GroupChange(change.group, change.name, batch, places.all());
+    }
+
+    /** Receives the entries of a change. */
+    interface EntryVisitor {
+        /** @param at the position of the {@link EntryRecord} in the buffer of the record */
+        void visit(int group, long index, int at, ByteBuffer entry) throws DamagedRecordException;
+    }
+
+    /** Passes the entries of the next change to the visitor, and returns the change without them. */
+    static GroupChange read(ByteBuffer record, EntryVisitor visitor) throws DamagedRecordException {
         int group = record.getInt();
         int flags = record.get();
         Bytes name = take(record);
@@ -96,24 +115,24 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
         Optional<LogPosition> floor = (flags & HAS_FLOOR) != 0
                 ? Optional.of(new LogPosition(record.getLong(), record.getLong()))
                 : Optional.empty();
-        List<Entry> entries = new ArrayList<>();
-        Runs places = new Runs(segment, recordAt);
         for (int count = record.getInt(); count > 0; count--) {
-            int start = record.position();
             long index = record.getLong();
-            int length = record.getInt();
-            entries.add(EntryRecord.decodeWithoutPayload(
-                    "number " + group, group, index, record.slice(record.position(), length)));
-            record.position(record.position() + length);
-            places.add(index, start, record.position());
+            ByteBuffer entry = slice(record);
+            visitor.visit(group, index, record.position() - entry.limit(), entry);
         }
-        return new GroupChange(group, name, new Log.Batch(hardState, truncateFrom, entries, floor), places.all());
+        return new GroupChange(group, name, new Log.Batch(hardState, truncateFrom, List.of(), floor), List.of());
     }
 
     private static Bytes take(ByteBuffer record) {
-        byte[] bytes = new byte[record.getInt()];
-        record.get(bytes);
-        return Bytes.wrap(bytes);
+        return Bytes.of(slice(record));
+    }
+
+    /** Reads a length and that many bytes. */
+    private static ByteBuffer slice(ByteBuffer record) {
+        int length = record.getInt();
+        ByteBuffer bytes = record.slice(record.position(), length);
+        record.position(record.position() + length);
+        return bytes;
     }
 
     /** Joins consecutive entries. */

@@ -46,7 +46,7 @@ record IncarnationStart(
             if (last == null || !isOnDisk(last)) {
                 throw e;
             }
-            opened.table().apply(last.sequence(), last.changes(last.content(new SegmentReader(0))));
+            StorageOpening.applyLast(opened.journal(), opened.table());
             journal.skipRepeat();
             opened.table().apply(journal.sequence(), List.of());
         }

@@ -45,6 +45,11 @@ record JournalRecord(
         record.put(ZEROS, 0, Math.floorMod(-end, Journal.BLOCK)).flip();
     }
 
+    /** Returns the bits in which the stored checksum of the record that fills the buffer differs from that of its bytes. */
+    static int mismatch(ByteBuffer record) {
+        return record.getInt(CHECKSUM) ^ checksum(record, 0, record.limit());
+    }
+
     private static int checksum(ByteBuffer buffer, int at, int end) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.duplicate().limit(at + CHECKSUM).position(at));

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -11,8 +12,7 @@ import org.rocksdb.WriteBatch;
 /**
  * What a {@link Checkpoint} changes in RocksDB for one group.
  *
- * @param group the name of the group
- * @param number the number of the group
+ * @param log the log of the group
  * @param deleted entries that are deleted, because the log was truncated or a failed checkpoint may have left them
  * @param deleteTo entries up to this index are deleted, because the log was compacted; 0 for none
  * @param record the new group record
@@ -21,8 +21,7 @@ import org.rocksdb.WriteBatch;
  * @param entries the entries that RocksDB contains afterwards
  */
 record LogMove(
-        String group,
-        int number,
+        RocksLog log,
         List<Range> deleted,
         long deleteTo,
         GroupRecord record,
@@ -43,6 +42,7 @@ record LogMove(
     }
 
     void addTo(WriteBatch batch, SegmentReader reader) throws RocksDBException, IOException {
+        int number = log.number();
         for (Range range : deleted) {
             batch.deleteRange(Keys.of(number, range.from()), Keys.of(number, range.toExclusive()));
         }
@@ -55,17 +55,28 @@ record LogMove(
         batch.put(key, record.encode(key));
         for (JournalRun run : runs) {
             long index = run.first();
-            for (byte[] entry : run.records(reader, group, index)) {
-                EntryRecord.verify(group, number, index, ByteBuffer.wrap(entry));
+            for (byte[] entry : read(run, reader)) {
+                // A damaged entry is moved as it is. It must not stop the other groups.
+                if (!EntryRecord.isIntact(number, index, ByteBuffer.wrap(entry))) {
+                    log.noteDamage(index);
+                }
                 batch.put(Keys.of(number, index++), entry);
             }
+        }
+    }
+
+    private List<byte[]> read(JournalRun run, SegmentReader reader) throws IOException {
+        try {
+            return run.records(reader, log.group(), run.first());
+        } catch (DamagedRecordException e) {
+            return Collections.nCopies(Math.toIntExact(run.last() - run.first() + 1), new byte[0]);
         }
     }
 
     /** Frees the disk space of compacted entries. */
     void dropFiles(Database database) throws IOException {
         if (deleteTo > 0) {
-            database.dropFiles(Keys.of(number, 1), Keys.of(number, deleteTo + 1));
+            database.dropFiles(Keys.of(log.number(), 1), Keys.of(log.number(), deleteTo + 1));
         }
     }
 }

@@ -103,6 +103,14 @@ final class LogTable {
         return new TreeMap<>(changedNames);
     }
 
+    /** Returns the name records of all groups, also of removed ones. */
+    synchronized Map<Integer, Bytes> allNames() {
+        Map<Integer, Bytes> names = new TreeMap<>();
+        logs.forEach((number, log) -> names.put(number, Bytes.wrap(GroupNames.encode(log.group()))));
+        removed.forEach((number, name) -> names.put(number, Bytes.wrap(GroupNames.encodeRemoved(name))));
+        return names;
+    }
+
     /** Reports that these name records are in RocksDB. */
     synchronized void namesStored(Map<Integer, Bytes> names) {
         names.forEach(changedNames::remove);

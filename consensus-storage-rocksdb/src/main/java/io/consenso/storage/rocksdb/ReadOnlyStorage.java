@@ -31,8 +31,6 @@ public final class ReadOnlyStorage implements Storage {
     private final Map<String, Group> groups = new TreeMap<>();
     private final Map<String, Damage> verified = new ConcurrentHashMap<>();
 
-    private record Group(RocksLog log, SnapshotDirectory snapshots) {}
-
     private ReadOnlyStorage(Path directory, Resources resources) throws IOException {
         this.directory = directory;
         this.resources = resources;
@@ -121,7 +119,8 @@ public final class ReadOnlyStorage implements Storage {
 
     @Override
     public Optional<Damage> damage(String group) {
-        return Optional.ofNullable(verified.get(group));
+        return Optional.ofNullable(verified.get(group))
+                .or(() -> Optional.ofNullable(groups.get(group)).flatMap(Group::damage));
     }
 
     /**

@@ -249,17 +249,6 @@ final class Reclaimer implements Closeable {
     public void close() {
         isClosed = true;
         wake();
-        boolean isInterrupted = false;
-        while (thread.isAlive()) {
-            database.cancelCompaction();
-            try {
-                thread.join(10);
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.awaitEnd(thread, database::cancelCompaction);
     }
 }

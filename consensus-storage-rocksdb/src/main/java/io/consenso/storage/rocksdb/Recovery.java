@@ -65,8 +65,11 @@ final class Recovery {
         StorageRecord stored = storageRecord();
         new DatabaseReading(database, table).run();
         JournalScan scan = JournalScan.of(reader, segments, identity.storageId(), stored.from());
+        long durable = Math.max(acknowledged, stored.sequence());
+        RecordChain valid = RecordChain.of(scan.stretches(), stored.from(), identity.incarnation());
+        JournalSalvage.run(reader, scan, valid, durable, identity.incarnation());
         RecordChain chain = RecordChain.of(scan.stretches(), stored.from(), identity.incarnation());
-        check(scan.stretches(), chain, Math.max(acknowledged, stored.sequence()));
+        check(scan.stretches(), chain, durable);
         List<Segment> needed = order(scan.stretches(), chain, stored.from());
         JournalRecord last = replay(chain);
         return new Found(

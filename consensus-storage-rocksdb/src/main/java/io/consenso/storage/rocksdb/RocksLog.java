@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log of one group. Everything except the payloads is read from memory, without a lock. A payload is in the journal
@@ -35,6 +36,7 @@ final class RocksLog implements Log {
     private volatile long lastMembership;
 
     private volatile boolean hasFailedRead;
+    private volatile @Nullable DamagedEntries damaged;
 
     /** @param changing the monitor that is held during each change */
     RocksLog(String group, int number, Database database, Object changing) {
@@ -68,6 +70,32 @@ final class RocksLog implements Log {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
             lastMembership = Math.max(lastMembership, entry.index());
         }
+        if (entry.epoch() == DamagedEntries.UNKNOWN_EPOCH) {
+            damaged = DamagedEntries.with(damaged, entry.index());
+        } else {
+            forgetDamage(entry.index(), entry.index());
+        }
+    }
+
+    /** Notes that this entry cannot be read, unless it was deleted meanwhile. */
+    void noteDamage(long index) {
+        synchronized (changing) {
+            if (state.runs().epochAt(index) != 0) {
+                damaged = DamagedEntries.with(damaged, index);
+            }
+        }
+    }
+
+    private void forgetDamage(long from, long to) {
+        DamagedEntries known = damaged;
+        if (known != null) {
+            damaged = known.without(from, to);
+        }
+    }
+
+    /** Returns the entries that are known to be damaged. */
+    Optional<DamagedEntries> damage() {
+        return Optional.ofNullable(damaged);
     }
 
     /** Applies a change that is on disk. Readers see it after {@link #publish}. */
@@ -76,10 +104,12 @@ final class RocksLog implements Log {
         change.batch().truncateFrom().ifPresent(from -> {
             journal.remove(from, Long.MAX_VALUE);
             stored.truncate(from);
+            forgetDamage(from, Long.MAX_VALUE);
         });
         change.batch().entries().forEach(this::note);
         change.runs().forEach(journal::put);
         journal.remove(0, after.floor().index());
+        forgetDamage(0, after.floor().index());
         staged = after;
     }
 
@@ -88,8 +118,8 @@ final class RocksLog implements Log {
     }
 
     /** Returns what a checkpoint must write to RocksDB, if anything, so that it can release these segments. */
-    Optional<LogMove> move(Set<Segment> segments) {
-        return stored.move(group, number, state, journal.runsIn(segments));
+    Optional<LogMove> move(Set<Segment> segments, boolean isForced) {
+        return stored.move(this, state, journal.runsIn(segments), isForced);
     }
 
     /** Reports that the checkpoint is on disk. */
@@ -114,7 +144,7 @@ final class RocksLog implements Log {
 
     @Override
     public long lastIndexToInspect() {
-        return hasFailedRead ? lastIndex() : Math.min(lastMembership, lastIndex());
+        return hasFailedRead || damaged != null ? lastIndex() : Math.min(lastMembership, lastIndex());
     }
 
     @Override
@@ -124,6 +154,9 @@ final class RocksLog implements Log {
             return OptionalLong.of(now.floor().epoch());
         }
         long epoch = now.runs().epochAt(index);
+        if (epoch == DamagedEntries.UNKNOWN_EPOCH) {
+            throw new UncheckedIOException(new DamagedRecordException(group, index, "its epoch is unknown"));
+        }
         return epoch == 0 ? OptionalLong.empty() : OptionalLong.of(epoch);
     }
 
@@ -137,12 +170,23 @@ final class RocksLog implements Log {
                 // The log may have changed meanwhile. So read again while it cannot change. If an entry is still not
                 // as expected, it is damaged.
                 synchronized (changing) {
-                    return new Reading(state, toExclusive, bytesMax).from(from);
+                    return readAgain(new Reading(state, toExclusive, bytesMax), from);
                 }
             }
         } catch (IOException e) {
             hasFailedRead = true;
             throw new UncheckedIOException("group '" + group + "', entries from " + from + ": " + e.getMessage(), e);
+        }
+    }
+
+    private List<Entry> readAgain(Reading reading, long from) throws IOException {
+        try {
+            return reading.from(from);
+        } catch (IOException e) {
+            if (Diagnosis.isDamage(e)) {
+                noteDamage(reading.next);
+            }
+            throw e;
         }
     }
 
@@ -196,6 +240,19 @@ final class RocksLog implements Log {
         }
 
         private void readDatabase() throws IOException {
+            try {
+                scanDatabase();
+            } catch (IOException e) {
+                // A cursor also fails at damage next to the entry, or in an older table.
+                byte[] record = database.noteIfDamage(e) ? database.get(Keys.of(number, next)) : null;
+                if (record == null) {
+                    throw e;
+                }
+                add(record);
+            }
+        }
+
+        private void scanDatabase() throws IOException {
             try (Cursor cursor = database.cursor()) {
                 boolean present = cursor.seek(Keys.of(number, next));
                 while (next != 0 && journal.at(next) == null) {

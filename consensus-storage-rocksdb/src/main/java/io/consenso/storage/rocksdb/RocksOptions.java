@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.PeerId;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Settings of a {@link RocksStorage}. The limits are for all groups together. */
@@ -72,6 +73,11 @@ public final class RocksOptions {
 
     public long freeBytesMin() {
         return set.freeBytesMin;
+    }
+
+    /** See {@link Builder#damageCheckInterval}. */
+    public Duration damageCheckInterval() {
+        return set.damageCheckInterval;
     }
 
     /** Returns false if {@link #freeBytesMin} is the default, which is less on a small volume. */
@@ -163,6 +169,7 @@ public final class RocksOptions {
         private long journalBytesMax = 256 * MIB;
         private long freeBytesMin = 64 * MIB;
         private boolean isFreeBytesMinSet;
+        private Duration damageCheckInterval = Duration.ofMinutes(1);
 
         // Only the deprecated members use these.
         private @Nullable PeerId self;
@@ -215,6 +222,15 @@ public final class RocksOptions {
             return this;
         }
 
+        /**
+         * Sets the pause between two passes that read all stored data to find damage. A pass reads for a hundredth of
+         * the time. Zero turns them off. Default: 1 minute.
+         */
+        public Builder damageCheckInterval(Duration interval) {
+            damageCheckInterval = interval;
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public RocksOptions build() {
             if (!cluster.matches("[A-Za-z0-9._-]{1,64}")) {
@@ -225,6 +241,10 @@ public final class RocksOptions {
             requireAtLeast("cacheBytes", cacheBytes, MIB);
             requireAtLeast("journalBytesMax", journalBytesMax, MIB / 4);
             requireAtLeast("freeBytesMin", freeBytesMin, 0);
+            if (damageCheckInterval.isNegative()) {
+                throw new IllegalArgumentException(
+                        "damageCheckInterval must not be negative, is " + damageCheckInterval);
+            }
             return new RocksOptions(copy());
         }
 

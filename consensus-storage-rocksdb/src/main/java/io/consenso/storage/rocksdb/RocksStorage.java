@@ -15,6 +15,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -63,6 +65,7 @@ public final class RocksStorage implements Storage {
     private final SpaceBudget budget;
     private final SegmentPool pool;
     private final Reclaimer reclaimer;
+    private final DamageCheck damageCheck;
 
     /** Held during each write and while a new group gets its number. */
     private final ReentrantLock writing = new ReentrantLock();
@@ -74,26 +77,34 @@ public final class RocksStorage implements Storage {
 
     private volatile Consumer<String> snapshotNeeded = group -> {};
     private @Nullable Throwable failure;
-    private boolean closed;
+    private volatile boolean closed;
 
-    private record Group(RocksLog log, SnapshotDirectory snapshots) {}
+    /**
+     * How a directory is opened.
+     *
+     * @param incarnationMin the lowest incarnation that this start may have
+     * @param acceptsDamage whether the log may have damaged entries
+     */
+    private record Start(Volume volume, long incarnationMin, boolean acceptsDamage) {}
 
-    private RocksStorage(
-            Path directory, PeerId self, RocksOptions options, Volume volume, long incarnationMin, Resources resources)
+    private RocksStorage(Path directory, PeerId self, RocksOptions options, Start start, Resources resources)
             throws IOException {
         this.directory = directory;
-        budget = new SpaceBudget(self + ": the disk of " + directory, volume, options);
+        budget = new SpaceBudget(self + ": the disk of " + directory, start.volume(), options);
         if (Files.notExists(directory.resolve("STORAGE"))) {
             budget.requireVolume(directory);
         }
         this.resources = resources;
         StorageOpening opening = new StorageOpening(directory, self, options);
         StorageOpening.Opened opened = opening.open(resources);
+        if (!start.acceptsDamage()) {
+            opened.requireIntactEntries(directory);
+        }
         Identity found = opened.identity();
         Recovery.Found recovered = opened.journal();
         mark = opened.mark();
         table = opened.table();
-        identity = found.withIncarnation(Math.max(incarnationMin, recovered.nextIncarnation(found)));
+        identity = found.withIncarnation(Math.max(start.incarnationMin(), recovered.nextIncarnation(found)));
         pool = resources.add(new SegmentPool(
                 opening.journal(),
                 options.fsync(),
@@ -111,16 +122,25 @@ public final class RocksStorage implements Storage {
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();
+        damageCheck = resources.add(new DamageCheck(
+                directory,
+                new DamageCheck.Parts(found.storageId(), opened.database(), table, pool, new Checked()),
+                options.damageCheckInterval(),
+                "consenso-check-" + self));
+        damageCheck.start();
     }
 
-    /** Returns a provider that opens this directory, for {@link io.consenso.runtime.Node#start}. */
+    /**
+     * Returns a provider that opens this directory, for {@link io.consenso.runtime.Node#start}. Unlike {@link #open(Path,
+     * PeerId)}, it accepts damaged entries and reports them as {@link #damage}, so that the replicas can repair them.
+     */
     public static Storage.Provider at(Path directory) {
         return at(directory, RocksOptions.defaults());
     }
 
-    /** Returns a provider that opens this directory with these options, for {@link io.consenso.runtime.Node#start}. */
+    /** Returns a provider like {@link #at(Path)}, with these options. */
     public static Storage.Provider at(Path directory, RocksOptions options) {
-        return self -> open(directory, self, options);
+        return self -> createAndOpen(directory, self, options, new Start(Volume.of(directory), 1, true));
     }
 
     /**
@@ -137,9 +157,14 @@ public final class RocksStorage implements Storage {
 
     /** Opens a directory whose volume may be simulated. */
     static RocksStorage open(Path directory, PeerId self, RocksOptions options, Volume volume) throws IOException {
+        return createAndOpen(directory, self, options, new Start(volume, 1, false));
+    }
+
+    private static RocksStorage createAndOpen(Path directory, PeerId self, RocksOptions options, Start start)
+            throws IOException {
         try {
             DurableFiles.createDirectories(directory);
-            return open(directory, self, options, volume, 1);
+            return open(directory, self, options, start);
         } catch (ClosedByInterruptException e) {
             throw e;
         } catch (IOException e) {
@@ -151,14 +176,15 @@ public final class RocksStorage implements Storage {
     static RocksStorage create(Path directory, Identity identity, RocksOptions options) throws IOException {
         DurableFiles.createDirectories(directory);
         identity.withIncarnation(0).write(directory);
-        return open(directory, identity.self(), options, Volume.of(directory), identity.incarnation());
+        return open(
+                directory, identity.self(), options, new Start(Volume.of(directory), identity.incarnation(), false));
     }
 
-    private static RocksStorage open(
-            Path directory, PeerId self, RocksOptions options, Volume volume, long incarnationMin) throws IOException {
+    private static RocksStorage open(Path directory, PeerId self, RocksOptions options, Start start)
+            throws IOException {
         Resources resources = new Resources();
         try {
-            return new RocksStorage(directory.toRealPath(), self, options, volume, incarnationMin, resources);
+            return new RocksStorage(directory.toRealPath(), self, options, start, resources);
         } catch (Throwable t) {
             try {
                 resources.close();
@@ -318,6 +344,12 @@ public final class RocksStorage implements Storage {
         snapshotNeeded = listener;
     }
 
+    @Override
+    public Optional<Damage> damage(String name) {
+        Group group = groups.get(name);
+        return group == null ? Optional.empty() : group.damage();
+    }
+
     /** Asks the node to replace the log of the group with a snapshot. Any thread. */
     void askForSnapshot(String group) {
         snapshotNeeded.accept(group);
@@ -458,7 +490,17 @@ public final class RocksStorage implements Storage {
      * filled. Writes continue meanwhile. After an exception, the logs are unchanged, and the call may be repeated.
      */
     void checkpoint() throws IOException {
-        writing.lock();
+        // The storage is closed with the lock held, and waits for the caller then.
+        try {
+            while (!writing.tryLock(10, TimeUnit.MILLISECONDS)) {
+                if (closed) {
+                    throw new IOException("the storage is closed");
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the checkpoint was interrupted", e);
+        }
         try {
             endSegment();
         } finally {
@@ -482,6 +524,29 @@ public final class RocksStorage implements Storage {
     /** Frees space now, as the thread of the {@link Reclaimer} does from time to time. */
     void reclaim() throws IOException {
         reclaimer.look();
+    }
+
+    /** Looks for damage and handles it now, as the thread of the {@link DamageCheck} does from time to time. */
+    void checkForDamage() throws IOException {
+        damageCheck.pass(() -> {});
+        damageCheck.repair();
+    }
+
+    private final class Checked implements DamageCheck.Groups {
+        @Override
+        public Collection<Group> all() {
+            return groups.values();
+        }
+
+        @Override
+        public void askForSnapshot(String name) {
+            RocksStorage.this.askForSnapshot(name);
+        }
+
+        @Override
+        public void checkpoint() throws IOException {
+            RocksStorage.this.checkpoint();
+        }
     }
 
     private final class Reclaimed implements Reclaimer.Groups {

@@ -121,7 +121,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
             }
         }
         if (newest != null && !isClosed) {
-            paths.subList(paths.indexOf(newest.file.path()) + 1, paths.size()).forEach(SnapshotDirectory::delete);
+            paths.subList(paths.indexOf(newest.file().path()) + 1, paths.size()).forEach(SnapshotDirectory::delete);
         }
     }
 
@@ -134,7 +134,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
         } else if (log.floor().index() <= candidate.index()) {
             LOG.warn(
                     "using the older snapshot {}, because the log continues from it: {}",
-                    candidate.file.path(),
+                    candidate.file().path(),
                     damage.getMessage());
             damage = null;
             newest = candidate;
@@ -147,16 +147,16 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
         if (found != null) {
             throw new UncheckedIOException(found);
         }
-        return Optional.ofNullable(newest).map(snapshot -> snapshot.file.stored());
+        return Optional.ofNullable(newest).map(snapshot -> snapshot.file().stored());
     }
 
     @Override
     public InputStream open(Stored snapshot) throws IOException {
-        SnapshotFile file = find(snapshot).file;
-        RandomAccessFile content = openFile(file);
+        StoredSnapshot stored = find(snapshot);
+        RandomAccessFile content = stored.open();
         try {
-            file.verify(content);
-            content.seek(file.contentAt());
+            stored.verify(content);
+            content.seek(stored.file().contentAt());
             return new SnapshotContent(content, snapshot.length());
         } catch (Throwable t) {
             content.close();
@@ -170,22 +170,52 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
         StoredSnapshot stored = find(snapshot);
         stored.verifyOnce();
         byte[] piece = new byte[(int) Math.min(bytesMax, snapshot.length() - offset)];
-        try (RandomAccessFile content = openFile(stored.file)) {
-            content.seek(stored.file.contentAt() + offset);
+        try (RandomAccessFile content = stored.open()) {
+            content.seek(stored.file().contentAt() + offset);
             content.readFully(piece);
         }
         return Bytes.wrap(piece);
     }
 
+    /** Returns what is known to be damaged in the newest snapshot. */
+    Optional<String> damage() {
+        IOException found = damage;
+        StoredSnapshot snapshot = newest;
+        return Optional.ofNullable(found != null || snapshot == null ? found : snapshot.damage())
+                .filter(Diagnosis::isDamage)
+                .map(Diagnosis::describe);
+    }
+
+    /** Reads the newest snapshot to find damage. Calls {@code pace} after each part. */
+    void check(Runnable pace) throws IOException {
+        StoredSnapshot snapshot = newest;
+        if (snapshot == null || snapshot.damage() != null) {
+            return;
+        }
+        try {
+            snapshot.check(owner, () -> {
+                pace.run();
+                // An open file keeps its space.
+                return snapshot == newest;
+            });
+        } catch (IOException e) {
+            if (isInUse(snapshot) && snapshot.damage() == null) {
+                throw e;
+            } else if (isInUse(snapshot)) {
+                LOG.warn("{}; a new snapshot replaces it", e.getMessage());
+            }
+        }
+    }
+
+    private synchronized boolean isInUse(StoredSnapshot snapshot) {
+        return snapshot == newest && !isClosed;
+    }
+
     private synchronized StoredSnapshot find(Stored snapshot) throws IOException {
-        if (newest != null && newest.file.stored().equals(snapshot)) {
+        if (newest != null && newest.file().stored().equals(snapshot)) {
             return newest;
         }
         throw new NoSuchFileException(directory.toString(), null, "snapshot " + snapshot + " does not exist any more");
-    }
-
-    private static RandomAccessFile openFile(SnapshotFile file) throws IOException {
-        return SnapshotNames.open(file.path());
     }
 
     @Override
@@ -261,12 +291,14 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
 
     /**
      * Renames a complete and synced file to its final name. Deletes it instead if a snapshot with a higher index
-     * exists.
+     * exists, unless that one is damaged and the log continues from this one.
      */
     synchronized void install(Path complete, Stored stored) throws IOException {
         refuseIfClosed();
         SnapshotMeta meta = stored.meta();
-        if (newest != null && newest.index() > meta.index()) {
+        boolean replacesDamaged =
+                damage().isPresent() && meta.index() >= log.floor().index();
+        if (newest != null && newest.index() > meta.index() && !replacesDamaged) {
             Files.delete(complete);
             return;
         }
@@ -295,41 +327,6 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
                     "{} is no longer needed but could not be deleted; the next snapshot tries again: {}",
                     path,
                     e.toString());
-        }
-    }
-
-    /** A complete snapshot file, and whether its content was verified. */
-    private static final class StoredSnapshot {
-        private final SnapshotFile file;
-        private volatile boolean isVerified;
-        private volatile @Nullable DamagedRecordException damage;
-
-        StoredSnapshot(SnapshotFile file) {
-            this.file = file;
-        }
-
-        long index() {
-            return file.stored().meta().index();
-        }
-
-        /**
-         * Verifies the content before its first part is sent. A peer would notice damage only after it has fetched
-         * everything.
-         */
-        void verifyOnce() throws IOException {
-            if (damage != null) {
-                throw damage;
-            }
-            if (isVerified) {
-                return;
-            }
-            try (RandomAccessFile content = openFile(file)) {
-                file.verify(content);
-            } catch (DamagedRecordException e) {
-                damage = e;
-                throw e;
-            }
-            isVerified = true;
         }
     }
 }

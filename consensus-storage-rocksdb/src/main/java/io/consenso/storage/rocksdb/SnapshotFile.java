@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -35,6 +36,7 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
     private static final int VERSION = 2;
     private static final int PREFIX = 8 + 2 * Integer.BYTES;
     private static final int HEADER_MAX = 1 << 24;
+    private static final long PART_BYTES = 4 << 20;
 
     /**
      * A decoded header.
@@ -153,12 +155,17 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
 
     /**
      * Checks the content of the open file against its checksum. Throws {@link IOException} with the file's name if they
-     * do not match.
+     * do not match. Asks after each part whether to continue, and returns without a result if not.
      */
-    void verify(RandomAccessFile file) throws IOException {
+    void verify(RandomAccessFile file, BooleanSupplier continues) throws IOException {
         file.seek(contentAt);
         CRC32C crc = new CRC32C();
-        checksum(path, file, stored.length(), crc);
+        for (long left = stored.length(); left > 0; left -= PART_BYTES) {
+            checksum(path, file, Math.min(left, PART_BYTES), crc);
+            if (!continues.getAsBoolean()) {
+                return;
+            }
+        }
         if ((int) crc.getValue() != stored.checksum()) {
             throw damaged(path, "checksum mismatch");
         }

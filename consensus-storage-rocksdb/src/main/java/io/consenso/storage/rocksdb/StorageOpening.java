@@ -47,7 +47,18 @@ final class StorageOpening {
             Database database,
             LogTable table,
             List<Segment> segments,
-            Recovery.Found journal) {}
+            Recovery.Found journal) {
+        /** Throws if an entry is damaged. Applies the last record, which may have deleted such an entry. */
+        void requireIntactEntries(Path directory) throws IOException {
+            applyLast(journal, table);
+            for (RocksLog log : table.logs()) {
+                Optional<DamagedEntries> damaged = log.damage();
+                if (damaged.isPresent()) {
+                    throw new UnusableStorageException(directory, damaged.get().describe(log.group()));
+                }
+            }
+        }
+    }
 
     /** Locks the directory, and reads and checks its log. Adds what must be closed to the resources. */
     Opened open(Resources resources) throws IOException {
@@ -90,13 +101,16 @@ final class StorageOpening {
         Database database = resources.add(readDatabase(directory));
         LogTable table = new LogTable(database);
         List<Segment> segments = ClosedDirectory.isMissing(journal()) ? List.of() : SegmentPool.list(journal());
-        JournalRecord last = new Recovery(directory, identity, database, table)
-                .read(segments, acknowledged)
-                .last();
+        applyLast(new Recovery(directory, identity, database, table).read(segments, acknowledged), table);
+        return table;
+    }
+
+    /** Applies the last record in its old place. Applying it again has the same result. */
+    static void applyLast(Recovery.Found journal, LogTable table) throws IOException {
+        JournalRecord last = journal.last();
         if (last != null) {
             table.apply(last.sequence(), last.changes(last.content(new SegmentReader(0))));
         }
-        return table;
     }
 
     /** The data behind a link without a target is not lost if its volume is only not mounted. */
@@ -193,6 +207,7 @@ final class StorageOpening {
     private Database openDatabase(Identity identity) throws IOException {
         boolean isNew = identity.incarnation() == 0;
         if (!isNew) {
+            DatabaseRebuild.finish(rocks(directory));
             requireManifest(directory);
         }
         DurableFiles.createDirectories(rocks(directory));
@@ -213,19 +228,18 @@ final class StorageOpening {
         NativeLibrary.require(directory);
         requireManifest(directory);
         try {
-            return Database.openReadOnly(rocks(directory), RocksOptions.defaults());
+            return Database.openReadOnly(DatabaseRebuild.locate(rocks(directory)), RocksOptions.defaults());
         } catch (RocksDBException e) {
             throw refused(directory, e);
         }
     }
 
     private static void requireManifest(Path directory) throws IOException {
-        if (ClosedDirectory.isMissing(rocks(directory).resolve("CURRENT"))) {
+        Path rocks = DatabaseRebuild.locate(rocks(directory));
+        if (ClosedDirectory.isMissing(rocks.resolve("CURRENT"))) {
             throw new UnusableStorageException(directory, "its log is missing, although the storage has been in use");
         }
-        if (RecordFile.manifest(rocks(directory))
-                .filter(found -> !found.hangsRocksDb())
-                .isEmpty()) {
+        if (RecordFile.manifest(rocks).filter(found -> !found.hangsRocksDb()).isEmpty()) {
             throw new UnusableStorageException(directory, "the manifest of RocksDB is damaged or missing");
         }
     }

@@ -48,8 +48,8 @@ final class StoredEntries {
         truncatedFrom = Math.min(truncatedFrom, from);
     }
 
-    /** Returns what must change in RocksDB so that it contains the state and these runs, which ascend. */
-    Optional<LogMove> move(String group, int number, LogState state, List<JournalRun> runs) {
+    /** Returns what must change in RocksDB so that it contains the state and these runs, which ascend. Returns nothing if that is nothing, unless it is forced. */
+    Optional<LogMove> move(RocksLog log, LogState state, List<JournalRun> runs, boolean isForced) {
         Attempt failed = attempt == null ? Attempt.NONE : attempt;
         Attempt next = failed.with(truncatedFrom, runs);
         long floor = state.floor().index();
@@ -71,8 +71,13 @@ final class StoredEntries {
         GroupRecord changed =
                 new GroupRecord(state.floor(), Math.max(floor, after.last()), after.count(), state.hardState());
         Optional<LogMove> move = Optional.empty();
-        if (attempt != null || !changed.equals(record) || !runs.isEmpty() || !deleted.isEmpty() || deleteTo > 0) {
-            move = Optional.of(new LogMove(group, number, deleted, deleteTo, changed, runs, this, after));
+        if (isForced
+                || attempt != null
+                || !changed.equals(record)
+                || !runs.isEmpty()
+                || !deleted.isEmpty()
+                || deleteTo > 0) {
+            move = Optional.of(new LogMove(log, deleted, deleteTo, changed, runs, this, after));
             attempt = next;
         }
         truncatedFrom = Long.MAX_VALUE;

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -17,6 +19,22 @@ final class Damage {
             int b = f.read();
             f.seek(position);
             f.write(b ^ 0x10);
+        }
+    }
+
+    /** Flips a bit in each copy of these bytes in the log of a storage. */
+    static void flipBitIn(Path directory, Bytes wanted) throws IOException {
+        String text = new String(wanted.toArray(), StandardCharsets.ISO_8859_1);
+        int flipped = 0;
+        for (Path file : new CrashImage(directory.resolve("log")).files()) {
+            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+            for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+                flipBit(file, at + text.length() / 2);
+                flipped++;
+            }
+        }
+        if (flipped == 0) {
+            throw new AssertionError("the log does not contain " + wanted);
         }
     }
 

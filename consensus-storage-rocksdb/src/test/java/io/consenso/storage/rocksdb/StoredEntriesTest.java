@@ -48,7 +48,7 @@ final class StoredEntriesTest {
                     .filter(any -> random.nextBoolean())
                     .map(at -> new JournalRun(at, at, SEGMENT, 0, 1, 0))
                     .toList();
-            Optional<LogMove> move = stored.move("g", 1, state, runs);
+            Optional<LogMove> move = stored.move(new RocksLog("g", 1, null, stored), state, runs, false);
             int outcome = random.nextInt(3);
             if (move.isPresent() && outcome > 0) {
                 apply(move.get(), database);

@@ -148,7 +148,7 @@ final class KvNode implements Closeable {
 
     /** Opens the storage first, because its message is clear if the node already runs. */
     static Node open(NettyOptions network, Path data, RocksOptions options, boolean isSwitched) throws IOException {
-        Storage storage = RocksStorage.open(data, network.self(), options);
+        Storage storage = RocksStorage.at(data, options).open(network.self());
         try {
             Transport transport = NettyTransport.bind(network);
             return Node.start(isSwitched ? SwitchedTransport.around(transport) : transport, opening -> storage);

@@ -1,0 +1,39 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a log that contains all entries that are known to be damaged. Entries between them may be intact.
+ *
+ * @param first the lowest index
+ * @param last the highest index
+ */
+record DamagedEntries(long first, long last) {
+    /** Replaces the epoch of an entry that was already damaged when the storage was opened. */
+    static final long UNKNOWN_EPOCH = Long.MAX_VALUE;
+
+    /** Returns a range that also contains this index. */
+    static DamagedEntries with(@Nullable DamagedEntries known, long index) {
+        return known == null
+                ? new DamagedEntries(index, index)
+                : new DamagedEntries(Math.min(known.first, index), Math.max(known.last, index));
+    }
+
+    /** Returns what remains after the entries between these indexes, both inclusive, were deleted or replaced. */
+    @Nullable
+    DamagedEntries without(long from, long to) {
+        if (from <= first) {
+            return to >= last ? null : new DamagedEntries(Math.max(first, to + 1), last);
+        }
+        return to >= last ? new DamagedEntries(first, Math.min(last, from - 1)) : this;
+    }
+
+    String describe(String group) {
+        return "group '" + group + "', "
+                + (first == last
+                        ? "entry " + first + " is damaged"
+                        : "entries " + first + " to " + last + " are damaged");
+    }
+}
