@@ -246,32 +246,40 @@ final class OfflineCommandsTest {
     @EnabledOnOs(OS.LINUX)
     void aFullOrReadOnlyVolumeIsNoDamage(@TempDir Path volume) throws Exception {
         store("orders", THREE);
-        String script = """
-                data=$1 volume=$2; shift 2
-                mount -t tmpfs -o size=8m none "$volume" || exit
-                echo mounted
+        String output = runWithMounts(volume, """
                 cp -a "$data" "$volume/d" && ! cat /dev/zero > "$volume/ballast" || exit
                 "$@" repair --yes --data "$volume/d" && mount -o remount,ro "$volume" && "$@" verify --data "$volume/d"
-                """;
-        Process process = new ProcessBuilder(
-                        "unshare",
-                        "-rm",
-                        "sh",
-                        "-c",
-                        script,
-                        "sh",
-                        data.toString(),
-                        volume.toString(),
-                        ProcessHandle.current().info().command().orElse("java"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Consenso.class.getName())
-                .redirectErrorStream(true)
-                .start();
+                """);
+        assertThat(output).contains("no damage\n", "orders (): no damage");
+    }
+
+    @Test
+    @Tag("process")
+    @EnabledOnOs(OS.LINUX)
+    void aDirectoryIsNeverMovedInPart(@TempDir Path volume) throws Exception {
+        store("orders", THREE);
+        Files.delete(data.resolve("log/rocksdb/CURRENT"));
+        Map<Path, Integer> before = files(data);
+        String output = runWithMounts(volume, """
+                cp -a "$data/log/." "$volume" && mount --bind "$volume" "$data/log" && ! "$@" repair --yes --data "$data"
+                """);
+        assertThat(output).contains("is a mount point");
+        assertThat(files(data)).isEqualTo(before);
+    }
+
+    /** Runs a script that must succeed, with a small volume that only it can see. Its arguments start the tool. */
+    private String runWithMounts(Path volume, String script) throws Exception {
+        String mounting =
+                "data=$1 volume=$2; shift 2; mount -t tmpfs -o size=8m none \"$volume\" || exit; echo mounted\n";
+        List<String> command = new ArrayList<>(List.of("unshare", "-rm", "sh", "-c", mounting + script, "sh"));
+        command.addAll(List.of(data.toString(), volume.toString()));
+        command.add(ProcessHandle.current().info().command().orElse("java"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Consenso.class.getName()));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int exitCode = process.waitFor();
         assumeTrue(output.contains("mounted\n"), output);
-        assertThat(output).contains("no damage\n", "orders (): no damage");
         assertThat(exitCode).as(output).isZero();
+        return output;
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 /** What tools do with the directory of a node that is not running. */
 final class ClosedDirectory {
     /** The files and directories that hold the data. */
-    static final List<String> PARTS = List.of("STORAGE", "log", "snapshots", "MARK");
+    private static final List<String> PARTS = List.of("STORAGE", "log", "snapshots", "MARK");
 
     private ClosedDirectory() {}
 
@@ -75,6 +75,7 @@ final class ClosedDirectory {
     @SuppressWarnings("try") // the lock is only held
     static Path moveAside(Path directory) throws IOException {
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
+            requireOneFileSystem(directory);
             Path aside = createAside(directory);
             for (String name : PARTS) {
                 if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
@@ -84,6 +85,17 @@ final class ClosedDirectory {
                 }
             }
             return aside;
+        }
+    }
+
+    /** A mount point cannot be renamed, and a directory that is moved only in part is worse than before. */
+    private static void requireOneFileSystem(Path directory) throws IOException {
+        for (String name : PARTS) {
+            Path part = directory.resolve(name);
+            if (Files.isDirectory(part, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.getFileStore(part).equals(Files.getFileStore(directory))) {
+                throw new IOException(part + " is a mount point, so nothing was moved; move all data away yourself");
+            }
         }
     }
 

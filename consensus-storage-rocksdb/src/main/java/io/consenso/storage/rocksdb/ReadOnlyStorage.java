@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -182,7 +184,7 @@ public final class ReadOnlyStorage implements Storage {
         } catch (IOException e) {
             failure = e;
         } catch (UncheckedIOException e) {
-            failure = new IOException(String.valueOf(e.getCause().getMessage()), e);
+            failure = requireNonNull(e.getCause());
         }
         if (!Diagnosis.isDamage(failure)) {
             throw UnusableStorageException.of(directory, failure);

@@ -80,12 +80,14 @@ final class InspectedDamageTest {
 
     private static List<Path> files(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0).toList();
+            return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    .toList();
         }
     }
 
     private static boolean isDamaged(Path directory) throws IOException {
-        assertThat(Remains.read(directory).groups()).allMatch(group -> group.name().equals(GROUP));
+        assertThat(Remains.read(directory).groups())
+                .allMatch(group -> group.name().equals(GROUP));
         boolean isDamaged;
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
             isDamaged = storage.verify(GROUP).isPresent();
@@ -95,7 +97,9 @@ final class InspectedDamageTest {
             }
         } catch (UnusableStorageException e) {
             assertThat(e.kind()).as(e.getMessage()).isEqualTo(Kind.DAMAGED);
-            assertThatThrownBy(() -> RocksStorage.at(directory, CrashImage.SMALL).open(SELF).close())
+            assertThatThrownBy(() -> RocksStorage.at(directory, CrashImage.SMALL)
+                            .open(SELF)
+                            .close())
                     .hasMessageEndingWith(Kind.DAMAGED.advice());
             return true;
         }
