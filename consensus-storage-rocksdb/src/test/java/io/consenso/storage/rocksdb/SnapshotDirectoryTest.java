@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ final class SnapshotDirectoryTest {
     }
 
     private static String name(long index) {
-        return String.format("%020d-%020d.snapshot", index, 1);
+        return String.format(Locale.ROOT, "%020d-%020d.snapshot", index, 1);
     }
 
     @Test
