@@ -61,7 +61,8 @@ public final class GroupRemoval {
         List<Path> parts = new ArrayList<>();
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
             groups.forEach(group -> parts.add(storage.snapshotsOf(group)));
-            for (String name : List.of("log/journal", "log/rocksdb", "MARK", "STORAGE")) {
+            parts.add(DatabaseRebuild.locate(directory.resolve("log/rocksdb")));
+            for (String name : List.of("log/journal", "MARK", "STORAGE")) {
                 parts.add(directory.resolve(name));
             }
             GroupRemoval removal = new GroupRemoval(directory, ClosedDirectory.createAside(directory), progress);
