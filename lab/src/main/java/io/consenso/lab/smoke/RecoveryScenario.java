@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.smoke.Smoke.require;
+
 import io.consenso.examples.Protocol;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,12 +93,6 @@ final class RecoveryScenario implements Smoke.Scenario {
 
     private static boolean mentions(NodeProcess node, String text) throws IOException {
         return node.logLines().stream().anyMatch(line -> line.contains(text));
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
     }
 
     private static void write(List<NodeProcess> nodes, int count) throws Exception {

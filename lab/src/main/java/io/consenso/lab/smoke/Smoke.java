@@ -63,7 +63,8 @@ public final class Smoke implements Callable<Integer> {
                 new LostMajorityScenario(),
                 new LockScenario(),
                 new MigrationScenario(false),
-                new MigrationScenario(true));
+                new MigrationScenario(true),
+                new DamageScenario());
     }
 
     /** A test with real nodes. It throws if it fails. */
@@ -154,6 +155,12 @@ public final class Smoke implements Callable<Integer> {
             print("FAIL %s: %s; data and logs are in %s", name, e, data);
             e.printStackTrace(System.out);
             return false;
+        }
+    }
+
+    static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalStateException(otherwise);
         }
     }
 
