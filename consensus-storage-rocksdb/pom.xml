@@ -82,6 +82,13 @@
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Nothing stored may depend on these: Turkish letters, Arabic digits, another charset, an odd time zone. -->
+          <argLine>@{argLine} ${test.jvm} -Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=ISO-8859-9 -Duser.timezone=Asia/Kathmandu</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
