@@ -17,6 +17,7 @@
  *   FAULTY_POWER_AT  the power fails at this change (1, 2, ...); it also fails when <FAULTY_DIR>/POWER is removed
  *   FAULTY_POWER_OFF a file; the power fails when it appears, even if the process is idle
  *   FAULTY_PAGES     1: the pages of a torn write may reach the disk in any order, so that zeros may precede data
+ *   FAULTY_COPIED    1: the directory was just copied, so no name and no content in it is synced
  *   FAULTY_KIND      which calls fail: fsync, write, nospace, short, nofile, direct (opening with O_DIRECT) or read
  *   FAULTY_AT        the first of these calls that fails (1, 2, ...)
  *   FAULTY_COUNT     how many of them fail
@@ -36,6 +37,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdbool.h>
@@ -94,6 +96,7 @@ REAL(fdatasync); REAL(ftruncate); REAL(posix_fallocate); REAL(fallocate); REAL(s
 REAL(unlink); REAL(link); REAL(mkdir); REAL(rmdir);
 
 static void *await_power_off(void *file);
+static int note_copied(const char *path, const struct stat *found, int type);
 
 __attribute__((constructor)) static void begin(void) {
 #define FIND(name) real_##name = dlsym(RTLD_NEXT, #name)
@@ -117,6 +120,7 @@ __attribute__((constructor)) static void begin(void) {
     fault_on = getenv("FAULTY_ON") == NULL ? "" : getenv("FAULTY_ON");
     full_file = getenv("FAULTY_FULL");
     space = NUMBER("FAULTY_SPACE");
+    if (NUMBER("FAULTY_COPIED") && ftw(root, note_copied, 8) != 0) abort();
     pthread_t waiting;
     if (getenv("FAULTY_POWER_OFF") != NULL) pthread_create(&waiting, NULL, await_power_off, getenv("FAULTY_POWER_OFF"));
     if (getenv("FAULTY_REPORT") != NULL) {
@@ -401,6 +405,19 @@ static void note(int what, const char *path, const char *from, const char *remov
     names[name_count++] = (Name) {
         .kind = what, .directory = parent_of(path), .path = strdup(path), .from = from == NULL ? NULL : strdup(from),
         .removed = removed == NULL ? NULL : strdup(removed)};
+}
+
+/* Notes a file or directory as if this process had created it. */
+static int note_copied(const char *path, const struct stat *found, int type) {
+    if (strlen(path) == root_length) return 0;
+    note(type == FTW_D ? MADE : CREATED, path, NULL, NULL);
+    if (S_ISREG(found->st_mode) && found->st_size > 0) {
+        track(path);
+        File *file = &files[file_count - 1];
+        remember(file, found->st_size, 0, false);
+        file->changes[0] = (Change) {.length = found->st_size};
+    }
+    return 0;
 }
 
 static void sync_names(const char *directory) {

@@ -26,8 +26,10 @@ final class FaultyDisk {
 
     private final Path library;
     private final Path natives;
+    private final boolean isCopied;
 
-    private FaultyDisk(Path library, Path natives) {
+    private FaultyDisk(Path library, Path natives, boolean isCopied) {
+        this.isCopied = isCopied;
         this.library = library;
         this.natives = natives;
     }
@@ -45,6 +47,11 @@ final class FaultyDisk {
         }
         Assumptions.assumeTrue(hasCompiler, "storage faults below RocksDB need a C compiler 'cc': skipped");
         return compile();
+    }
+
+    /** Returns a disk on which nothing is synced that a process finds in its directory. */
+    FaultyDisk afterCopy() {
+        return new FaultyDisk(library, natives, true);
     }
 
     private static boolean hasCompiler() throws InterruptedException {
@@ -76,7 +83,7 @@ final class FaultyDisk {
             throw new AssertionError("the faulty disk does not compile: " + String.join(" ", command));
         }
         unpackRocksDb(natives.resolve(Environment.getJniLibraryFileName("rocksdb")));
-        return new FaultyDisk(library, natives);
+        return new FaultyDisk(library, natives, false);
     }
 
     /** Unpacks the RocksDB library once, so that not every process does it. */
@@ -128,6 +135,7 @@ final class FaultyDisk {
         ProcessBuilder builder = new ProcessBuilder(command(main, arguments));
         builder.environment().putAll(fault.environment());
         builder.environment().put("FAULTY_DIR", directory.toString());
+        builder.environment().put("FAULTY_COPIED", isCopied ? "1" : "0");
         builder.environment().put("FAULTY_REPORT", report.toString());
         builder.environment().put("LD_PRELOAD", library.toString());
         Process process = builder.redirectErrorStream(true).start();

@@ -16,12 +16,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The power fails at random file calls, several times in the same directory, also while the storage opens. The storage
- * must open each time and have everything that it acknowledged.
+ * must open each time and have everything that it acknowledged. Before some starts, the directory is copied without a
+ * sync. {@link InterruptedStartsTest} combines the remains of many more starts.
  *
  * <p>{@code -Dconsenso.seeds=N} runs more seeds, and {@code -Dconsenso.seed=S} runs one seed. A seed determines the
  * steps and the file call at which the power fails. The progress of RocksDB's background threads may still differ.
@@ -64,6 +66,14 @@ final class PowerLossTest {
         return RUNS < 6 ? runs : Stream.concat(runs, Stream.of(variety));
     }
 
+    @Test
+    void keepsACopiedDirectoryOnceItHasOpened() throws Exception {
+        RestartSequence sequence = new RestartSequence(disk, root, -1, "PowerLossTest#keepsACopied*");
+        sequence.boot(DiskFault.none(1), 100, End.CLOSED);
+        Outcome outcome = sequence.bootFromCopy(true, DiskFault.none(2), 1, End.POWER);
+        assertThat(outcome.lines()).contains("acknowledged 1");
+    }
+
     private static void run(long seed, Set<String> seen) throws Exception {
         Random random = new Random(seed);
         RestartSequence sequence = new RestartSequence(disk, root, seed, "PowerLossTest -Dconsenso.seed=" + seed);
@@ -73,7 +83,10 @@ final class PowerLossTest {
             // Opening a storage makes about 60 changes.
             int powerAt = 1 + random.nextInt(random.nextInt(3) == 0 ? 80 : 1200);
             DiskFault fault = DiskFault.none(random.nextLong()).withPowerAt(powerAt);
-            Outcome outcome = sequence.boot(pagesReorder ? fault.withPagesReorder() : fault, STEPS, End.POWER);
+            fault = pagesReorder ? fault.withPagesReorder() : fault;
+            Outcome outcome = random.nextInt(4) == 0
+                    ? sequence.bootFromCopy(random.nextBoolean(), fault, STEPS, End.POWER)
+                    : sequence.boot(fault, STEPS, End.POWER);
             outcome.report().forEach(line -> seen.add(firstWords(line)));
         }
     }

@@ -57,8 +57,25 @@ final class RestartSequence {
      * contract.
      */
     Outcome boot(DiskFault fault, int steps, ScriptedProcess.End end) throws IOException, InterruptedException {
+        return verify(fault, steps, end, run(disk, fault, steps, end));
+    }
+
+    /** Copies the directory without a sync, and boots from the copy. Only a completed start must make it durable. */
+    Outcome bootFromCopy(boolean isSparse, DiskFault fault, int steps, ScriptedProcess.End end)
+            throws IOException, InterruptedException {
+        DiskImage original = DiskImage.of(directory);
+        original.copyTo(directory, isSparse);
+        Outcome outcome = run(disk.afterCopy(), fault, steps, end);
+        if (outcome.lines().stream().noneMatch(line -> line.startsWith("opened "))) {
+            original.copyTo(directory, isSparse);
+        }
+        return verify(fault, steps, end, outcome);
+    }
+
+    private Outcome run(FaultyDisk on, DiskFault fault, int steps, ScriptedProcess.End end)
+            throws IOException, InterruptedException {
         boot++;
-        Outcome outcome = disk.run(
+        return on.run(
                 directory,
                 fault,
                 ScriptedProcess.class,
@@ -67,6 +84,9 @@ final class RestartSequence {
                 Integer.toString(boot),
                 Integer.toString(steps),
                 end.name());
+    }
+
+    private Outcome verify(DiskFault fault, int steps, ScriptedProcess.End end, Outcome outcome) {
         try {
             check(fault, outcome, steps, end);
             stored = recovered();
