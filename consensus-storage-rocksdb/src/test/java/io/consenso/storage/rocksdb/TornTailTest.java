@@ -177,7 +177,7 @@ final class TornTailTest {
     @Test
     void isNotOverwrittenByItsCopy() throws IOException {
         Path directory = root.resolve("copies");
-        Entry large = new Entry(1, 1, Entry.Kind.COMMANDS, Bytes.wrap(new byte[9000]));
+        Entry large = new Entry(1, 1, Entry.Kind.COMMANDS, Bytes.ofUtf8("x".repeat(9000)));
         try (RocksStorage storage = RocksStorage.open(directory, SELF, CrashImage.SMALL)) {
             Writes.write(storage, Writes.put(List.of(large)));
         }
