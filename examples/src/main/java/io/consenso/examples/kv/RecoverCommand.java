@@ -5,7 +5,9 @@ package io.consenso.examples.kv;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
-import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.ReadOnlyStorage;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,9 +60,16 @@ final class RecoverCommand implements Callable<Integer> {
         if (!Files.isDirectory(data)) {
             throw new NoSuchFileException(data.toString());
         }
-        RocksStorage.requireClosed(data);
-        try (Node node = KvNode.open(
-                KvNode.network(id, peers, tls).build(), data, KvNode.storage().build(), false)) {
+        NettyOptions network = KvNode.network(id, peers, tls).build();
+        // This also refuses a directory that is in use, before anything is written.
+        try (ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
+            if (!storage.self().equals(network.self())) {
+                throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
+            }
+        }
+        try (Node node = yes
+                ? KvNode.open(network, data, KvNode.storage().build(), false)
+                : Node.start(NettyTransport.bind(network), self -> ReadOnlyStorage.open(data))) {
             SurvivingReplica survivor = new SurvivingReplica(
                     node, KvNode.GROUP, Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT));
             return yes ? recover(survivor) : check(survivor);
