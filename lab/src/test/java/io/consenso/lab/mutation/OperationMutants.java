@@ -38,6 +38,13 @@ final class OperationMutants {
                                 "")
                         .foundBy("ReplicaSpaceTest#aLeaderWithoutSpaceHandsOverStopsWritingAndCatchesUpLater"),
                 new Mutant(
+                                "held-write-outlives-its-replica",
+                                "A write that waits for space ends with its replica.",
+                                "io/consenso/runtime/Node.java",
+                                "log.forget(group);",
+                                "")
+                        .foundBy("ReplicaSpaceTest#aClosedReplicaWritesNothingWhenSpaceReturns"),
+                new Mutant(
                                 "lease-covers-a-linearizable-query",
                                 "A linearizable query does not depend on a lease.",
                                 "io/consenso/runtime/Reads.java",
