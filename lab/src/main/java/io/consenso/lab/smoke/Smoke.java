@@ -64,7 +64,8 @@ public final class Smoke implements Callable<Integer> {
                 new LockScenario(),
                 new MigrationScenario(false),
                 new MigrationScenario(true),
-                new DamageScenario());
+                new DamageScenario(),
+                new SmallVolumeScenario());
     }
 
     /** A test with real nodes. It throws if it fails. */

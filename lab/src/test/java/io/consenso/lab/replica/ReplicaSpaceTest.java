@@ -167,7 +167,8 @@ class ReplicaSpaceTest extends ReplicaTest {
                 Log log = log(GROUP);
                 if (!unlimited.contains(node.peer())
                         && log.lastIndex() - log.floor().index() >= entriesMax
-                        && batches.stream().anyMatch(batch -> !batch.batch().entries().isEmpty())) {
+                        && batches.stream()
+                                .anyMatch(batch -> !batch.batch().entries().isEmpty())) {
                     throw new StorageFullException("the log has too many entries");
                 }
                 super.write(batches);
