@@ -23,7 +23,7 @@ final class Availability {
 
     /**
      * Returns whether some replicas that run, can write and reach each other without loss contain a majority of every
-     * set of voters that may decide. Only voters that have kept their disks count.
+     * set of voters that may decide. Only voters that have kept their disks count, and damaged ones after their repair.
      */
     boolean isPromised(List<Condition> holding) {
         Nodes running = explored.subject().script().nodes().without(Injector.hit(holding, Condition.Kind.DOWN));
@@ -83,7 +83,7 @@ final class Availability {
 
     private boolean isQuorum(Nodes nodes, Set<PeerId> voters, Membership members) {
         List<PeerId> missing = voters.stream()
-                .filter(peer -> !nodes.contains(peer) || !group.hasKeptDisk(peer, members) || !hasJoined(peer, nodes))
+                .filter(peer -> !nodes.contains(peer) || !group.hasKeptDisk(peer, members) || group.isDamaged(peer) || !hasJoined(peer, nodes))
                 .toList();
         // With a witness, one disk may hold the only copy of a command, but only after an earlier fault.
         boolean mayLackData = voters.stream().anyMatch(members::isWitness)

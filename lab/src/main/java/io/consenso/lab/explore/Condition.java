@@ -31,6 +31,8 @@ record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         RESTART(false),
         /** The replica starts again with an empty disk, and nobody tells it. */
         EMPTY(false),
+        /** The power fails, and the replica starts again with its snapshot and its last entry damaged. */
+        DAMAGE(false),
         /** The process stands still for longer than an election takes. */
         PAUSE(false),
         /** The replica takes a snapshot and deletes its log. */

@@ -14,6 +14,7 @@ import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trace.Trace;
@@ -55,6 +56,7 @@ final class Group {
     private final Map<PeerId, CompletableFuture<Boolean>> hanging = new TreeMap<>();
     private Nodes down = Nodes.NONE;
     private Nodes emptied = Nodes.NONE;
+    private Nodes damaged = Nodes.NONE;
     private Nodes upgraded = Nodes.NONE;
     private Nodes restored = Nodes.NONE;
     private byte[] backup = {};
@@ -179,8 +181,21 @@ final class Group {
         return listed == 0 ? !emptied.contains(peer) : Objects.equals(storageIds.get(peer), listed);
     }
 
-    /** Returns whether a founder with an empty disk has met the restored group, and refuses its voters as it must. */
+    /** Returns whether the replica has damage that it has not repaired yet. */
+    boolean isDamaged(PeerId peer) {
+        return damaged.contains(peer)
+                && (cluster.node(peer).disk().hasRepairableDamage()
+                        || cluster.replica(peer).flatMap(Replica::damage).isPresent());
+    }
+
+    /**
+     * Returns whether a damaged replica is the only one with data, or a founder with an empty disk has met the restored
+     * group and refuses its voters.
+     */
     boolean isExplained(PeerId halted, Throwable cause) {
+        if (damaged.contains(halted) && String.valueOf(cause.getMessage()).contains("no other member can replace")) {
+            return true;
+        }
         return emptied.contains(halted)
                 && !history(halted).equals(history())
                 && String.valueOf(cause.getMessage()).contains("all members must have the same");
@@ -206,6 +221,18 @@ final class Group {
 
     void restart(PeerId peer) {
         cluster.crash(peer);
+        startUnlessDown(peer);
+    }
+
+    void damage(PeerId peer) {
+        cluster.crash(peer);
+        SimulatedDisk disk = cluster.node(peer).disk();
+        // A backup is restored again, not repaired.
+        if (!restored.contains(peer)) {
+            damaged = damaged.with(Nodes.of(peer));
+            disk.damageEntryRepairably(NAME, disk.lastIndex());
+            disk.damageSnapshotDescription(NAME);
+        }
         startUnlessDown(peer);
     }
 

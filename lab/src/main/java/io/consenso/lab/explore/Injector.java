@@ -78,6 +78,7 @@ final class Injector {
         group.keepDown(hit(now, Condition.Kind.DOWN));
         hit(now, Condition.Kind.RESTART).peers().forEach(group::restart);
         hit(now, Condition.Kind.EMPTY).peers().forEach(group::empty);
+        hit(now, Condition.Kind.DAMAGE).peers().forEach(group::damage);
         group.hang(hit(now, Condition.Kind.HANG));
         for (PeerId peer : hit(now, Condition.Kind.COMPACT).peers()) {
             var unused = group.cluster().checkpoint(peer);

@@ -158,7 +158,7 @@ final class Run {
         }
         if (explored.hitBy(Condition.Kind.EMPTY).isEmpty()) {
             await(operator::isDone, LIMIT);
-            if (!operator.isDone()) {
+            if (!operator.isDone() && !lacksDamagedVoter()) {
                 fail(Violation.Promise.RECOVERY, operator.step() + " does not complete");
             }
         } else {
@@ -176,6 +176,11 @@ final class Run {
                 fail(Violation.Promise.RECOVERY, silent + " do not serve after all faults have ended");
             }
         }
+    }
+
+    /** Returns whether the group has no majority without a replica that waits for its repair. */
+    private boolean lacksDamagedVoter() {
+        return group.cluster().peers().stream().anyMatch(group::isDamaged) && !availability.isPromised(List.of());
     }
 
     private boolean isRecovered() {
