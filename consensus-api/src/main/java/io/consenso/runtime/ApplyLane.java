@@ -74,7 +74,7 @@ final class ApplyLane {
     private volatile long busySinceNanos = Long.MAX_VALUE;
 
     private long timerAtNanos = Long.MAX_VALUE;
-    private boolean isPaused;
+    private volatile boolean isPaused;
     private volatile boolean closing;
     private volatile boolean stopped;
     private volatile boolean closed;
@@ -171,25 +171,21 @@ final class ApplyLane {
         schedule();
     }
 
-    /**
-     * Applies no entries and answers no queries until {@link #resume}. Runs the task when that is so. Snapshots are still
-     * captured and restored. Loop lane.
-     */
-    void pause(Runnable whenPaused) {
-        handOver(() -> {
-            isPaused = true;
-            whenPaused.run();
-        });
+    /** Begins no further entries and queries until {@link #resume}. Snapshots are still captured and restored. */
+    void pause() {
+        isPaused = true;
+    }
+
+    /** Runs the task when the work in progress has ended. Any thread. */
+    void afterCurrentWork(Runnable task) {
+        handOver(task);
     }
 
     /** Continues after a pause. The applied entries are the committed ones. Loop lane. */
     void resume() {
         committed = applied.index();
-        handOver(() -> {
-            isPaused = false;
-            serveGranted();
-            schedule();
-        });
+        isPaused = false;
+        handOver(this::serveGranted);
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */

@@ -48,6 +48,7 @@ final class Repair<M> extends IdleEngine<M> {
     private long batches;
     private Optional<Progress.Fetch> fetch = Optional.empty();
     private Optional<SnapshotMeta> snapshot = Optional.empty();
+    private boolean isPolled;
     private boolean isFinished;
     private volatile boolean isApplyPaused;
     private volatile String step = "waits for its state machine and its disk";
@@ -82,10 +83,7 @@ final class Repair<M> extends IdleEngine<M> {
                 "{}: repairs damaged data, and takes no part in its group meanwhile: {}",
                 parts.replica().name(),
                 cause);
-        parts.apply().pause(() -> {
-            isApplyPaused = true;
-            parts.wake().run();
-        });
+        parts.apply().pause();
     }
 
     /** Returns what is damaged, and what the replica does about it. Any thread. */
@@ -135,6 +133,14 @@ final class Repair<M> extends IdleEngine<M> {
 
     @Override
     public Ready<M> poll() {
+        if (!isPolled) {
+            // Not in the constructor, which may run before the loop is complete.
+            isPolled = true;
+            parts.apply().afterCurrentWork(() -> {
+                isApplyPaused = true;
+                parts.wake().run();
+            });
+        }
         isFinished = false;
         Log.Batch change = isApplyPaused && parts.log().isWritten() ? advance() : Log.Batch.EMPTY;
         batches += change.isEmpty() ? 0 : 1;

@@ -68,8 +68,9 @@ final class SnapshotDemand {
             return;
         }
         replacedTo = 0;
-        // The engine may not have installed a fetched snapshot yet.
-        covering.filter(meta -> log.floor().index() < meta.index() && meta.index() <= commitIndex)
+        // A fetched snapshot may not be restored and installed yet.
+        long reached = Math.min(commitIndex, apply.applied().index());
+        covering.filter(meta -> log.floor().index() < meta.index() && meta.index() <= reached)
                 .ifPresent(meta -> engine.snapshotTaken(meta, meta.index()));
     }
 
