@@ -83,7 +83,10 @@ final class Availability {
 
     private boolean isQuorum(Nodes nodes, Set<PeerId> voters, Membership members) {
         List<PeerId> missing = voters.stream()
-                .filter(peer -> !nodes.contains(peer) || !group.hasKeptDisk(peer, members) || group.isDamaged(peer) || !hasJoined(peer, nodes))
+                .filter(peer -> !nodes.contains(peer)
+                        || !group.hasKeptDisk(peer, members)
+                        || group.isDamaged(peer)
+                        || !hasJoined(peer, nodes))
                 .toList();
         // With a witness, one disk may hold the only copy of a command, but only after an earlier fault.
         boolean mayLackData = voters.stream().anyMatch(members::isWitness)
