@@ -12,6 +12,7 @@ import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
+import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -296,11 +297,18 @@ final class DamageMatrixTest {
     }
 
     private String outcome(CrashImage copy) {
-        try (RocksStorage storage = RocksStorage.open(copy.directory(), SELF)) {
+        try (Storage storage = RocksStorage.at(copy.directory()).open(SELF)) {
             Log log = storage.log(Writes.GROUP);
+            long damaged =
+                    storage.damage(Writes.GROUP).map(Storage.Damage::lastEntry).orElse(0L);
             boolean isComplete = log.floor().index() == 100
                     && log.hardState().equals(Optional.of(Bytes.ofUtf8("the last vote")))
-                    && log.entries(1, Long.MAX_VALUE, Long.MAX_VALUE).equals(Writes.entries(101, ENTRIES + 1, 1));
+                    && log.lastIndex() == ENTRIES
+                    && log.entries(damaged + 1, Long.MAX_VALUE, Long.MAX_VALUE)
+                            .equals(Writes.entries(Math.max(100, damaged) + 1, ENTRIES + 1, 1));
+            if (isComplete && damaged > 0) {
+                return "entries refused";
+            }
             return isComplete ? snapshot(storage.snapshots(Writes.GROUP)) : "WRONG: log";
         } catch (UnusableStorageException e) {
             String message = String.valueOf(e.getMessage());

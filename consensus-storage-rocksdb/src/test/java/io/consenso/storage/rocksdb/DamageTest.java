@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -309,6 +310,7 @@ final class DamageTest {
                         assertThat(e)
                                 .as(what)
                                 .hasMessageContaining(copy.directory().toString());
+                        assertRefusedOrReported(copy.directory());
                     } catch (AssertionError e) {
                         fail(what, e);
                     }
@@ -319,6 +321,20 @@ final class DamageTest {
             assertThat(refused).hasPositiveValue();
         });
         return Stream.concat(seeds, Stream.of(both));
+    }
+
+    /** The provider accepts damaged entries. Then it must report them, and have everything else. */
+    private static void assertRefusedOrReported(Path directory) throws IOException {
+        try (Storage storage = RocksStorage.at(directory).open(SELF)) {
+            long damaged = storage.damage(GROUP).orElseThrow().lastEntry();
+            Log log = storage.log(GROUP);
+            assertThat(log.lastIndex()).isEqualTo(ENTRIES);
+            assertThat(log.hardState()).contains(Bytes.ofUtf8("vote"));
+            assertThat(log.entries(damaged + 1, Long.MAX_VALUE, Long.MAX_VALUE))
+                    .isEqualTo(Writes.entries(damaged + 1, ENTRIES + 1, 1));
+        } catch (UnusableStorageException e) {
+            assertThat(e.kind()).isEqualTo(UnusableStorageException.Kind.DAMAGED);
+        }
     }
 
     private static String damageAnything(CrashImage image, Random random) throws IOException {
