@@ -142,7 +142,11 @@ final class SegmentPool implements Closeable {
             return call(() -> onGrowth == null ? createFirst(bytes) : obtain(bytes));
         } catch (StorageFullException e) {
             hasRefused.set(true);
-            throw e;
+            if (bytes > Journal.BLOCK || onGrowth == null) {
+                throw e;
+            }
+            // Elections, and with them queries, continue as long as there is any space.
+            return call(() -> createSmall(bytes));
         }
     }
 
@@ -381,11 +385,17 @@ final class SegmentPool implements Closeable {
     /** Returns a segment for the start of the storage, which may use the last free bytes. */
     private Segment createFirst(long bytes) throws IOException {
         long size = Math.max(bytes, segmentBytes);
-        if (!budget.allows(Use.FREEING, size)) {
-            size = bytes + Math.min(segmentBytes, SpaceBudget.OVERHEAD_BYTES);
-            budget.require(Use.FREEING, size);
+        return budget.allows(Use.FREEING, size) ? createFile(size) : createSmall(bytes);
+    }
+
+    private Segment createSmall(long bytes) throws IOException {
+        long size = Math.max(bytes, Math.min(segmentBytes, SpaceBudget.OVERHEAD_BYTES));
+        budget.require(Use.FREEING, size);
+        try {
+            return createFile(size);
+        } catch (IOException e) {
+            throw isFull(e) ? new StorageFullException(Diagnosis.describe(e)) : e;
         }
-        return createFile(size);
     }
 
     private Segment create(long bytes) throws IOException {

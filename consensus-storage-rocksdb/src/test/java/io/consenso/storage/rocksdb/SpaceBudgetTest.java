@@ -176,6 +176,23 @@ final class SpaceBudgetTest {
     }
 
     @Test
+    void votesMayUseTheLastPartOfTheReserve() throws IOException {
+        try (RocksStorage storage = open(VOLUME, OPTIONS)) {
+            append(storage, "g", 1, KIB);
+            storage.reclaim();
+            usedByOthers.set(VOLUME - size("") - MIB);
+            // Each takes a whole file, with entries that RocksDB has no room for.
+            append(storage, "g", 1, (int) MIB - 3 * Journal.BLOCK - KIB);
+            append(storage, "g", 1, (int) MIB - KIB);
+            assertThatThrownBy(() -> append(storage, "g", 1, 200 * KIB)).isInstanceOf(StorageFullException.class);
+
+            Writes.write(storage, Writes.vote("again"));
+
+            assertThat(storage.log("g").hardState()).contains(Bytes.ofUtf8("again"));
+        }
+    }
+
+    @Test
     void aSnapshotFreesJournalAndRocksDbWithoutAnotherWrite() throws IOException {
         try (RocksStorage storage = open(VOLUME, OPTIONS)) {
             append(storage, "g", 35, 200 * KIB);
