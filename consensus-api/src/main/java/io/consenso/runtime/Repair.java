@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.LogPosition;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
@@ -164,7 +165,7 @@ final class Repair<M> extends IdleEngine<M> {
         long needed = parts.damage().neededIndex();
         snapshot = parts.demand().covering(0);
         long stored = snapshot.map(SnapshotMeta::index).orElse(0L);
-        fetch = applied.index() < needed ? search.found(needed) : Optional.empty();
+        fetch = applied.index() < needed ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
         if (applied.index() < needed) {
             seek(needed, applied.index());
         } else if (stored < applied.index()) {
@@ -179,6 +180,15 @@ final class Repair<M> extends IdleEngine<M> {
             isFinished = true;
         }
         return Log.Batch.EMPTY;
+    }
+
+    /** A witness must not know more than the members with data. It needs only the members at its floor, if they are the same. */
+    private Progress.Fetch lowered(Progress.Fetch offer, long needed) {
+        LogPosition floor = parts.log().tail().floor();
+        Membership members = offer.meta().membership();
+        return parts.log().stored().isOfWitness() && needed == floor.index() && members.index() <= needed
+                ? new Progress.Fetch(offer.from(), new SnapshotMeta(needed, floor.epoch(), members))
+                : offer;
     }
 
     private void seek(long needed, long applied) {

@@ -68,13 +68,23 @@ final class StoredDamage {
 
     /**
      * Returns the last entry that a snapshot must contain to replace all that is lost. If the log continues after the
-     * damage, this is the first intact entry: its epoch shows whether the rest of the log follows the snapshot.
+     * damage and its epoch is lost, this is the first intact entry: its epoch shows whether the rest of the log follows
+     * the snapshot.
      */
     long neededIndex() {
         long last = lastEntry();
-        return last > log.floor().index()
-                ? Math.min(last + 1, log.lastIndex())
-                : log.floor().index();
+        if (last <= log.floor().index()) {
+            return log.floor().index();
+        }
+        return knowsEpochAt(last) ? last : Math.min(last + 1, log.lastIndex());
+    }
+
+    private boolean knowsEpochAt(long index) {
+        try {
+            return log.epochAt(index).isPresent();
+        } catch (UncheckedIOException e) {
+            return false;
+        }
     }
 
     /** Returns whether a state that contains this entry, or else one of the peers, can replace what is lost. */

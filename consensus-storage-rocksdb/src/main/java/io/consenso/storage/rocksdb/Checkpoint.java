@@ -81,8 +81,14 @@ final class Checkpoint {
         }
         List<Integer> removed = new ArrayList<>();
         long bytes = moves.stream().mapToLong(LogMove::bytes).sum();
+        if (rebuilds) {
+            for (LogMove move : moves) {
+                int group = move.log().number();
+                bytes += database.bytes(Keys.of(group, move.record().floor().index() + 1), Keys.of(group, Long.MAX_VALUE));
+            }
+        }
         // The few entries of elections must find room as long as there is any.
-        budget.require(bytes < SpaceBudget.OVERHEAD_BYTES ? SpaceBudget.Use.FREEING : use, bytes);
+        budget.require(rebuilds || bytes < SpaceBudget.OVERHEAD_BYTES ? SpaceBudget.Use.FREEING : use, bytes);
         // The entries of different groups alternate in a segment, so it is read completely.
         SegmentReader reader = new SegmentReader(Integer.MAX_VALUE);
         try (WriteBatch batch = new WriteBatch()) {

@@ -90,13 +90,30 @@ final class DamageCheck implements Closeable {
 
     /** Reads everything once. Calls {@code pace} after each file, and within long snapshots. */
     void pass(Runnable pace) throws IOException {
-        checkJournal(pace);
+        List<IOException> failures = new ArrayList<>();
+        attempt(() -> checkJournal(pace), failures);
         for (Path table : parts.database().tables()) {
-            checkTable(table);
+            attempt(() -> checkTable(table), failures);
             pace.run();
         }
         for (Group group : parts.groups().all()) {
-            group.snapshots().check(pace);
+            attempt(() -> group.snapshots().check(pace), failures);
+        }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
+    }
+
+    private interface Check {
+        void run() throws IOException;
+    }
+
+    /** A file that cannot be read must not hide the damage in others. */
+    private static void attempt(Check check, List<IOException> failures) {
+        try {
+            check.run();
+        } catch (IOException e) {
+            failures.add(e);
         }
     }
 
@@ -158,18 +175,14 @@ final class DamageCheck implements Closeable {
         }
     }
 
-    /** Asks for snapshots, and replaces damaged files once no log waits for a snapshot. That copies the least. */
+    /** Asks for snapshots, and replaces damaged files. */
     void repair() throws IOException {
-        boolean hasDamagedEntries = false;
         for (Group group : parts.groups().all()) {
             if (group.damage().isPresent()) {
-                hasDamagedEntries |= group.log().damage().isPresent();
                 parts.groups().askForSnapshot(group.log().group());
             }
         }
-        if ((isJournalDamaged || parts.database().isDamaged())
-                && !hasDamagedEntries
-                && System.nanoTime() - checkpointAtNanos >= 0) {
+        if ((isJournalDamaged || parts.database().isDamaged()) && System.nanoTime() - checkpointAtNanos >= 0) {
             try {
                 parts.groups().checkpoint();
                 isJournalDamaged = false;

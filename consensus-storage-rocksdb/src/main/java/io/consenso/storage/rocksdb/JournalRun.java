@@ -35,7 +35,7 @@ record JournalRun(long first, long last, Segment segment, long at, int bytes, lo
         return new JournalRun(from, to, segment, at, bytes, skipped + from - first);
     }
 
-    /** Reads the {@link EntryRecord}s from this index on. */
+    /** Reads the {@link EntryRecord}s from this index on, up to one that cannot be found. Throws if that is the first. */
     List<byte[]> records(SegmentReader reader, String group, long from) throws IOException {
         ByteBuffer content = reader.read(segment, at, bytes);
         List<byte[]> records = new ArrayList<>();
@@ -43,6 +43,9 @@ record JournalRun(long first, long last, Segment segment, long at, int bytes, lo
             long found = content.remaining() < PREFIX ? -1 : content.getLong();
             int length = found == index ? content.getInt() : -1;
             if (length < 0 || length > content.remaining()) {
+                if (!records.isEmpty()) {
+                    break;
+                }
                 throw new DamagedRecordException(group, index, "it is not where it was written in " + segment);
             }
             if (index >= from) {

@@ -4,6 +4,7 @@ package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.rocksdb.RocksDBException;
@@ -66,11 +67,15 @@ record LogMove(
     }
 
     private List<byte[]> read(JournalRun run, SegmentReader reader) throws IOException {
+        List<byte[]> records = new ArrayList<>();
         try {
-            return run.records(reader, log.group(), run.first());
+            records.addAll(run.records(reader, log.group(), run.first()));
         } catch (DamagedRecordException e) {
-            return Collections.nCopies(Math.toIntExact(run.last() - run.first() + 1), new byte[0]);
+            // All entries are lost.
         }
+        int lost = Math.toIntExact(run.last() - run.first() + 1) - records.size();
+        records.addAll(Collections.nCopies(lost, new byte[0]));
+        return records;
     }
 
     /** Frees the disk space of compacted entries. */

@@ -244,7 +244,11 @@ final class RocksLog implements Log {
                 scanDatabase();
             } catch (IOException e) {
                 // A cursor also fails at damage next to the entry, or in an older table.
-                byte[] record = database.noteIfDamage(e) ? database.get(Keys.of(number, next)) : null;
+                boolean isDamage = database.noteIfDamage(e);
+                if (isDamage && journal.at(next) != null) {
+                    return;
+                }
+                byte[] record = isDamage ? database.get(Keys.of(number, next)) : null;
                 if (record == null) {
                     throw e;
                 }

@@ -168,8 +168,9 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
     public Bytes read(Stored snapshot, long offset, int bytesMax) throws IOException {
         Objects.checkFromToIndex(offset, snapshot.length(), snapshot.length());
         StoredSnapshot stored = find(snapshot);
-        stored.verifyOnce();
         byte[] piece = new byte[(int) Math.min(bytesMax, snapshot.length() - offset)];
+        stored.sending(offset, piece.length);
+        stored.verifyOnce();
         try (RandomAccessFile content = stored.open()) {
             content.seek(stored.file().contentAt() + offset);
             content.readFully(piece);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredSnapshot {
     private final SnapshotFile file;
     private volatile boolean isVerified;
+    private volatile boolean wasSent;
     private volatile @Nullable DamagedRecordException damage;
 
     StoredSnapshot(SnapshotFile file) {
@@ -52,6 +53,15 @@ final class StoredSnapshot {
             throw e;
         }
         isVerified = true;
+    }
+
+    /** Notes that this part is about to be sent. A fetch that follows a complete one may be due to a wrong checksum. */
+    void sending(long offset, int length) {
+        if (offset == 0 && wasSent) {
+            wasSent = false;
+            isVerified = false;
+        }
+        wasSent |= offset + length == file.stored().length();
     }
 
     /** Verifies the content before its first part is sent. A peer would notice damage only after it has fetched everything. */
