@@ -11,6 +11,7 @@ import io.consenso.runtime.StoredGroup;
 import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.ReadOnlyStorage;
+import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import java.io.Closeable;
@@ -96,8 +97,9 @@ final class RecoverCommand extends DirectoryCommand {
                 }
             }
         }
+        RocksOptions options = RocksOptions.builder().cluster(survivor.cluster()).build();
         try (Closeable ownership = FileOwnership.keep(data);
-                Node node = start(survivor, addresses, self -> RocksStorage.openExisting(data))) {
+                Node node = start(survivor, addresses, RocksStorage.at(data, options))) {
             return survivor.on(node).continueAlone(author);
         }
     }

@@ -4,6 +4,7 @@ package io.consenso.cli;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.Backup;
+import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import java.io.Closeable;
@@ -68,8 +69,7 @@ final class RestoreCommand extends DirectoryCommand {
             RocksStorage.requireClosed(data);
         }
         try (Closeable ownership = FileOwnership.keep(data);
-                RocksStorage storage = RocksStorage.open(
-                        data, id, RocksOptions.builder().cluster(cluster).build())) {
+                Storage storage = RocksStorage.at(data, RocksOptions.builder().cluster(cluster).build()).open(id)) {
             return Backup.restore(in, storage, name, id);
         }
     }

@@ -74,7 +74,7 @@ final class Journal implements Closeable {
         }
         long number = sequence + 1;
         ByteBuffer record = buffer(bytesMax);
-        Segment target = segment(record);
+        Segment target = segment(record, !changes.isEmpty());
         List<GroupChange> written = new ArrayList<>(changes.size());
         for (GroupChange change : changes) {
             written.add(change.encode(record, target, position));
@@ -92,7 +92,7 @@ final class Journal implements Closeable {
         ByteBuffer content = last == null ? ByteBuffer.allocate(0) : last.content(new SegmentReader(0));
         long number = sequence + 1;
         ByteBuffer record = buffer(content.remaining());
-        Segment target = segment(record);
+        Segment target = segment(record, false);
         JournalRecord copy = new JournalRecord(target, position, content.remaining(), number, incarnation);
         record.put(content.duplicate());
         write(number, record, target);
@@ -119,10 +119,17 @@ final class Journal implements Closeable {
         return record.clear().limit((int) bytes).position(JournalRecord.HEADER);
     }
 
-    /** Returns the segment for the record. Takes a new one if the current one has no room. */
-    private Segment segment(ByteBuffer record) throws IOException {
+    /**
+     * Returns the segment for the record. Takes a new one if the current one has no room.
+     *
+     * @param keepsEnd whether the last blocks stay free for starts on a full disk, unless another file is ready
+     */
+    private Segment segment(ByteBuffer record, boolean keepsEnd) throws IOException {
         Segment current = segment;
-        if (current == null || position + record.limit() > current.size()) {
+        long left = current == null ? -1 : current.size() - position - record.limit();
+        if (current == null
+                || left < 0
+                || (keepsEnd && left < current.size() / 64 / BLOCK * BLOCK && !pool.hasSpare())) {
             current = pool.take(record.limit());
             use(current);
         }

@@ -28,6 +28,12 @@ final class Reclaimer implements Closeable {
     /** A snapshot takes a directory, a file and three syncs. A shorter log is not worth that. */
     private static final long LOG_BYTES_MIN = 64 << 10;
 
+    /** If the logs together take this much, even very short ones are worth it. */
+    private static final long MANY_LOGS_BYTES = 8 << 20;
+
+    /** A snapshot and its directory take two blocks. */
+    private static final long MANY_LOGS_BYTES_MIN = 16 << 10;
+
     /** Less is not worth a checkpoint and a compaction. */
     private static final long GARBAGE_BYTES_MIN = 1 << 20;
 
@@ -180,10 +186,12 @@ final class Reclaimer implements Closeable {
     /** Asks the groups with the longer half of the entries, or all groups if commands are refused. */
     private void askForSnapshots(List<Usage> usages, boolean isLow) {
         usages.sort(Comparator.comparingLong(Usage::bytes).reversed());
-        long missing = usages.stream().mapToLong(Usage::bytes).sum() / (isLow ? 1 : 2);
+        long total = usages.stream().mapToLong(Usage::bytes).sum();
+        long missing = total / (isLow ? 1 : 2);
+        long least = total >= MANY_LOGS_BYTES ? MANY_LOGS_BYTES_MIN : isLow ? LOG_BYTES_MIN : GARBAGE_BYTES_MIN;
         long free = budget.freeBytes();
         for (Usage usage : usages) {
-            if (missing <= 0 || usage.bytes() < (isLow ? LOG_BYTES_MIN : GARBAGE_BYTES_MIN)) {
+            if (missing <= 0 || usage.bytes() < least) {
                 return;
             }
             long snapshotBytes = groups.snapshotBytes(usage.group());

@@ -121,7 +121,9 @@ final class RemainsReading {
         from = stored.from();
         hasBeginning = true;
         for (int number : groups.keySet()) {
-            tolerate(() -> readLog(database, number));
+            if (!tolerate(() -> readLog(database, number))) {
+                tolerate(() -> readKeyByKey(database, number));
+            }
         }
     }
 
@@ -143,6 +145,28 @@ final class RemainsReading {
         }
     }
 
+    /** A cursor ends at a damaged block. The members may have changed after it. */
+    private void readKeyByKey(Database database, int number) throws IOException {
+        byte[] key = Keys.of(number, 0);
+        byte[] value = database.get(key);
+        if (value == null) {
+            return;
+        }
+        GroupRecord record = GroupRecord.decode("", key, value);
+        Found found = group(number);
+        found.hardState = record.hardState();
+        found.isCompacted = record.floor().index() > 0;
+        for (long next = record.floor().index() + 1; next <= record.last(); next++) {
+            long index = next;
+            tolerate(() -> {
+                byte[] entry = database.get(Keys.of(number, index));
+                if (entry != null) {
+                    note(found, EntryRecord.decode("", number, index, entry));
+                }
+            });
+        }
+    }
+
     private static void note(Found found, Entry entry) {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
             found.membershipEntries.put(entry.index(), entry);
@@ -155,8 +179,9 @@ final class RemainsReading {
         Path journal = directory.resolve("log").resolve("journal");
         List<Segment> segments = ClosedDirectory.isMissing(journal) ? List.of() : SegmentPool.list(journal);
         JournalScan scan = JournalScan.of(reader, segments, storageId, from);
-        RecordChain chain =
-                RecordChain.of(scan.stretches(), from, identity == null ? Long.MAX_VALUE : identity.incarnation());
+        long started = identity == null ? Long.MAX_VALUE : identity.incarnation();
+        JournalSalvage.run(reader, scan, RecordChain.of(scan.stretches(), from, started), Mark.readAny(directory), started);
+        RecordChain chain = RecordChain.of(scan.stretches(), from, started);
         for (RecordChain.Link link : chain.links()) {
             hasBeginning |= link.first().sequence() == 1;
             JournalRecord record = link.first();
