@@ -108,7 +108,7 @@ final class RuntimeMutants {
                         "failed-write-reported-as-durable",
                         "A failed write is never reported as durable.",
                         "LogLane",
-                        "failure = Optional.of(t);",
+                        "// It is unknown whether the storage has written the batches. failure = Optional.of(t);",
                         ""),
                 mutant(
                         "failed-write-does-not-halt",
