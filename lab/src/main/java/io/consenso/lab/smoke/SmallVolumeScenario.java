@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.params.SetParams;
 
 /**
  * Three nodes with default options, each on a volume of 128 MiB, write twenty times that much without an operator. Then
@@ -21,6 +22,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
     private static final int VALUE_BYTES = 1 << 19;
     private static final int VALUES = (int) (20 * VOLUME_BYTES / VALUE_BYTES);
     private static final int KEYS = 4;
+    private static final int REPLACE_EVERY = 17;
 
     @Override
     public String name() {
@@ -37,6 +39,9 @@ final class SmallVolumeScenario implements Smoke.Scenario {
             cluster.start();
             write(cluster, 0, VALUES);
             String digest = cluster.awaitSameDigest();
+            if (cluster.awaitLeader().number("commit_index") < VALUES) {
+                throw new IllegalStateException("not all values went through the log");
+            }
             Smoke.print("  %,d MiB written; all nodes at %s", (long) VALUES * VALUE_BYTES >> 20, digest);
 
             cluster.stop();
@@ -74,7 +79,10 @@ final class SmallVolumeScenario implements Smoke.Scenario {
         int next = from;
         try (Jedis jedis = node.connect()) {
             for (; next < to; next++) {
-                jedis.set(key(next), value(next));
+                // Each value goes through the log, but few replace one: the digest of the store takes most of the time.
+                SetParams condition =
+                        next % REPLACE_EVERY == 0 || next == to - 1 ? new SetParams() : new SetParams().nx();
+                jedis.set(key(next), value(next), condition);
             }
         } catch (JedisDataException e) {
             if (!String.valueOf(e.getMessage()).matches("(TRYAGAIN|CLUSTERDOWN|UNKNOWN) .*")) {
