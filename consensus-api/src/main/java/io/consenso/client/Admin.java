@@ -184,7 +184,7 @@ public final class Admin {
                 throw new IOException(source + " has replaced the snapshot during the backup; try again");
             }
             Backup snapshot = new Backup(chunk.getIndex(), chunk.getLength(), chunk.getChecksum());
-            writer.write(snapshot, data);
+            writer.write(snapshot, data.asReadOnlyByteBuffer());
             request.setOffset(request.getOffset() + data.size());
             // The last request is for no data. It tells the member that the snapshot may be replaced.
             if (!data.isEmpty()) {

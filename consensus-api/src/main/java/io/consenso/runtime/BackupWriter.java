@@ -7,6 +7,7 @@ import io.consenso.Bytes;
 import io.consenso.Internal;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -34,7 +35,8 @@ public final class BackupWriter {
     }
 
     /** Writes the next chunk of this snapshot. */
-    public void write(Backup snapshot, ByteString chunk) throws IOException {
+    public void write(Backup snapshot, ByteBuffer bytes) throws IOException {
+        ByteString chunk = ByteString.copyFrom(bytes);
         received.update(chunk.asReadOnlyByteBuffer());
         int at = 0;
         for (; written.isEmpty() && at < chunk.size(); at++) {

@@ -77,7 +77,7 @@ class BackupTest {
         Backup header = headerOf(snapshot);
         snapshot[snapshot.length - 1]++;
         BackupWriter writer = new BackupWriter(new ByteArrayOutputStream(), "orders");
-        writer.write(header, ByteString.copyFrom(snapshot));
+        writer.write(header, ByteString.copyFrom(snapshot).asReadOnlyByteBuffer());
         assertThat(writer.finish(header)).isEmpty();
     }
 
@@ -110,7 +110,7 @@ class BackupTest {
         BackupWriter writer = new BackupWriter(file, group);
         Backup header = headerOf(snapshot);
         for (int at = 0; at < snapshot.length; at += chunkBytes) {
-            writer.write(header, ByteString.copyFrom(snapshot, at, Math.min(chunkBytes, snapshot.length - at)));
+            writer.write(header, ByteString.copyFrom(snapshot, at, Math.min(chunkBytes, snapshot.length - at)).asReadOnlyByteBuffer());
         }
         assertThat(writer.finish(header)).contains(headerOf(content(file.toByteArray())));
         return file.toByteArray();
