@@ -97,7 +97,8 @@ final class RecoverCommand extends DirectoryCommand {
                 }
             }
         }
-        RocksOptions options = RocksOptions.builder().cluster(survivor.cluster()).build();
+        RocksOptions options =
+                RocksOptions.builder().cluster(survivor.cluster()).build();
         try (Closeable ownership = FileOwnership.keep(data);
                 Node node = start(survivor, addresses, RocksStorage.at(data, options))) {
             return survivor.on(node).continueAlone(author);

@@ -69,7 +69,9 @@ final class RestoreCommand extends DirectoryCommand {
             RocksStorage.requireClosed(data);
         }
         try (Closeable ownership = FileOwnership.keep(data);
-                Storage storage = RocksStorage.at(data, RocksOptions.builder().cluster(cluster).build()).open(id)) {
+                Storage storage = RocksStorage.at(
+                                data, RocksOptions.builder().cluster(cluster).build())
+                        .open(id)) {
             return Backup.restore(in, storage, name, id);
         }
     }

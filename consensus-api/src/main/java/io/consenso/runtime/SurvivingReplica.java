@@ -48,6 +48,7 @@ import java.util.stream.IntStream;
  */
 public final class SurvivingReplica {
     private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long WRITE_NANOS_MAX = Duration.ofSeconds(20).toNanos();
     private static final int ATTEMPTS = 10;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final long READ_BYTES = 1 << 20;
@@ -355,7 +356,10 @@ public final class SurvivingReplica {
                         false,
                         () -> written.complete(null),
                         written::completeExceptionally);
-        node.host().await(written, Long.MAX_VALUE);
+        node.host().await(written, WRITE_NANOS_MAX);
+        if (!written.isDone()) {
+            throw new IOException("the write has not ended; the disk may be full or may hang");
+        }
         try {
             written.join();
         } catch (CompletionException e) {

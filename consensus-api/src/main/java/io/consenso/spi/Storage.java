@@ -39,6 +39,7 @@ public interface Storage extends Closeable {
      * Writes all batches atomically. If one of them {@link Log.Batch#mustBeDurable()}, returns when the write is on
      * disk. Batches of the same group are applied in their order. The node calls this from one thread at a time.
      *
+     * @throws StorageFullException if there is no space now. Nothing is written, and the node tries again
      * @throws IOException if it is unknown whether the write is on disk. All groups of this storage halt. Do not retry:
      *     after a failed fsync, the page cache may contain data that the disk does not
      */

@@ -110,7 +110,10 @@ class BackupTest {
         BackupWriter writer = new BackupWriter(file, group);
         Backup header = headerOf(snapshot);
         for (int at = 0; at < snapshot.length; at += chunkBytes) {
-            writer.write(header, ByteString.copyFrom(snapshot, at, Math.min(chunkBytes, snapshot.length - at)).asReadOnlyByteBuffer());
+            writer.write(
+                    header,
+                    ByteString.copyFrom(snapshot, at, Math.min(chunkBytes, snapshot.length - at))
+                            .asReadOnlyByteBuffer());
         }
         assertThat(writer.finish(header)).contains(headerOf(content(file.toByteArray())));
         return file.toByteArray();

@@ -84,7 +84,8 @@ final class Checkpoint {
         if (rebuilds) {
             for (LogMove move : moves) {
                 int group = move.log().number();
-                bytes += database.bytes(Keys.of(group, move.record().floor().index() + 1), Keys.of(group, Long.MAX_VALUE));
+                bytes += database.bytes(
+                        Keys.of(group, move.record().floor().index() + 1), Keys.of(group, Long.MAX_VALUE));
             }
         }
         // The few entries of elections must find room as long as there is any.

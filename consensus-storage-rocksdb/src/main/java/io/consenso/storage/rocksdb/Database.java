@@ -162,13 +162,16 @@ final class Database implements AutoCloseable {
         try {
             cancelCompaction();
             lifecycle.writeLock().lock();
-            if (!closed) {
-                RocksDB old = db;
-                db = other;
-                mode = wanted;
-                other = old;
+            try {
+                if (!closed) {
+                    RocksDB old = db;
+                    db = other;
+                    mode = wanted;
+                    other = old;
+                }
+            } finally {
+                lifecycle.writeLock().unlock();
             }
-            lifecycle.writeLock().unlock();
         } finally {
             other.close();
         }

@@ -100,7 +100,7 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
 
     /** Receives the entries of a change. */
     interface EntryVisitor {
-        /** @param at the position of the {@link EntryRecord} in the buffer of the record */
+        /** Receives an {@link EntryRecord}, and its position in the buffer of the record. */
         void visit(int group, long index, int at, ByteBuffer entry) throws DamagedRecordException;
     }
 

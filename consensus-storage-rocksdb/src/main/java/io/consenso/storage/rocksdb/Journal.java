@@ -100,6 +100,7 @@ final class Journal implements Closeable {
     }
 
     /** Continues after the last record of the previous incarnation, with an empty one. The last one must be on disk. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the writer changes it
     void skipRepeat() throws IOException {
         sequence++;
         append(List.of());

@@ -180,7 +180,8 @@ final class RemainsReading {
         List<Segment> segments = ClosedDirectory.isMissing(journal) ? List.of() : SegmentPool.list(journal);
         JournalScan scan = JournalScan.of(reader, segments, storageId, from);
         long started = identity == null ? Long.MAX_VALUE : identity.incarnation();
-        JournalSalvage.run(reader, scan, RecordChain.of(scan.stretches(), from, started), Mark.readAny(directory), started);
+        JournalSalvage.run(
+                reader, scan, RecordChain.of(scan.stretches(), from, started), Mark.readAny(directory), started);
         RecordChain chain = RecordChain.of(scan.stretches(), from, started);
         for (RecordChain.Link link : chain.links()) {
             hasBeginning |= link.first().sequence() == 1;

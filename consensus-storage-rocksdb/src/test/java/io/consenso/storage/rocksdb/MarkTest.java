@@ -32,8 +32,11 @@ final class MarkTest {
         try (storage) {
             assertThat(isMapped()).isTrue();
         }
-        assertThat(isMapped()).isFalse();
-        Reference.reachabilityFence(storage);
+        try {
+            assertThat(isMapped()).isFalse();
+        } finally {
+            Reference.reachabilityFence(storage);
+        }
         DurableFiles.deleteTree(directory.resolve("log/journal"));
         assertThatThrownBy(() -> RocksStorage.open(directory, PeerId.of("a"), CrashImage.SMALL))
                 .isInstanceOf(UnusableStorageException.class);

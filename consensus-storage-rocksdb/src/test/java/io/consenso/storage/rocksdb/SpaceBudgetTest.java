@@ -128,7 +128,7 @@ final class SpaceBudgetTest {
             for (int i = 0; i < 3 * VOLUME / (200 * KIB); i++) {
                 append(storage, "g" + i % 4, 1, 200 * KIB);
                 storage.reclaim();
-                for (String group : asked) {
+                for (String group : List.copyOf(asked)) {
                     asked.remove(group);
                     compact(storage, group);
                 }

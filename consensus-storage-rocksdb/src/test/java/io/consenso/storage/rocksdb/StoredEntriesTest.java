@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.spi.Log;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -66,7 +67,7 @@ final class StoredEntriesTest {
         }
     }
 
-    private static void apply(LogMove move, TreeSet<Long> database) {
+    private static void apply(LogMove move, NavigableSet<Long> database) {
         move.deleted()
                 .forEach(range ->
                         database.subSet(range.from(), range.toExclusive()).clear());

@@ -42,7 +42,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
             if (cluster.awaitLeader().number("commit_index") < VALUES) {
                 throw new IllegalStateException("not all values went through the log");
             }
-            Smoke.print("  %,d MiB written; all nodes at %s", (long) VALUES * VALUE_BYTES >> 20, digest);
+            Smoke.print("  %,d MiB written; all nodes at %s", ((long) VALUES * VALUE_BYTES) >> 20, digest);
 
             cluster.stop();
             for (Path directory : directories) {

@@ -15,7 +15,9 @@ import io.consenso.runtime.SurvivingReplica;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
+import io.consenso.spi.StorageFullException;
 import io.consenso.spi.Transport;
+import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.ProcessCrashed;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -44,6 +46,8 @@ class SurvivingReplicaTest extends ReplicaTest {
     /** What the probe of the transport finds. */
     private final Map<PeerId, String> listening = new HashMap<>();
 
+    private boolean isFull;
+
     private interface Action {
         SurvivingReplica.Report run(SurvivingReplica survivor) throws IOException;
     }
@@ -69,7 +73,7 @@ class SurvivingReplicaTest extends ReplicaTest {
         node.restart();
         node.crashAfterEffects(effectsUntilCrash);
         CompletableFuture<SurvivingReplica.Report> result = node.call(() -> {
-            try (Node opened = Node.start(probing(node.transport()), self -> node.storage(), node.host())) {
+            try (Node opened = Node.start(probing(node.transport()), self -> limited(node.storage()), node.host())) {
                 return CompletableFuture.completedFuture(action.run(new SurvivingReplica(opened, GROUP, engine())));
             } catch (IOException | IllegalStateException e) {
                 return CompletableFuture.failedFuture(e);
@@ -79,6 +83,18 @@ class SurvivingReplicaTest extends ReplicaTest {
         node.crash();
         cluster.forgetReplacement(peer);
         return result;
+    }
+
+    private Storage limited(Storage storage) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public void write(List<GroupBatch> batches) throws IOException {
+                if (isFull) {
+                    throw new StorageFullException("no space");
+                }
+                super.write(batches);
+            }
+        };
     }
 
     private Transport probing(Transport transport) {
@@ -318,6 +334,15 @@ class SurvivingReplicaTest extends ReplicaTest {
             propose(N3, "after");
             assertThat(texts(N3)).hasSize(21);
         }
+    }
+
+    @Test
+    void aFullDiskEndsTheAttempt() {
+        stopAfterCommands(3, 1);
+        isFull = true;
+        assertRefused(N3, "the disk may be full");
+        isFull = false;
+        continueAlone(N3);
     }
 
     @Test
