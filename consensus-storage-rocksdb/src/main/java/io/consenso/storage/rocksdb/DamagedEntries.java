@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.Bytes;
+import io.consenso.spi.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +14,21 @@ import org.jspecify.annotations.Nullable;
  */
 record DamagedEntries(long first, long last) {
     /** Replaces the epoch of an entry that was already damaged when the storage was opened. */
-    static final long UNKNOWN_EPOCH = Long.MAX_VALUE;
+    static final long UNKNOWN_EPOCH = -1;
+
+    /** Marks a placeholder by its identity, because an entry cannot have the unknown epoch. */
+    private static final Bytes UNREADABLE = Bytes.wrap(new byte[1]);
+
+    /** Returns the placeholder for an entry that cannot be read. It is never returned to a reader of the log. */
+    static Entry placeholder(long index) {
+        return new Entry(index, 1, Entry.Kind.COMMANDS, UNREADABLE);
+    }
+
+    /** Returns the epoch of an entry or of a placeholder. */
+    @SuppressWarnings("ReferenceEquality")
+    static long epochOf(Entry entry) {
+        return entry.payload() == UNREADABLE ? UNKNOWN_EPOCH : entry.epoch();
+    }
 
     /** Returns a range that also contains this index. */
     static DamagedEntries with(@Nullable DamagedEntries known, long index) {

@@ -77,11 +77,11 @@ final class DatabaseReading {
                 if (!database.noteIfDamage(e)) {
                     throw e;
                 }
-                entry = EntryRecord.damaged(index);
+                entry = DamagedEntries.placeholder(index);
                 unreadable++;
             }
             log.note(entry);
-            runs = runs.with(index, entry.epoch());
+            runs = runs.with(index, DamagedEntries.epochOf(entry));
         }
         load(log, record, runs, unreadable);
     }
@@ -116,7 +116,7 @@ final class DatabaseReading {
             long index = entryKey.getLong(Integer.BYTES);
             Entry entry = EntryRecord.decodeWithoutPayload(log.group(), log.number(), index, value(cursor));
             log.note(entry);
-            runs = runs.with(index, entry.epoch());
+            runs = runs.with(index, DamagedEntries.epochOf(entry));
         }
         return runs;
     }

@@ -44,18 +44,13 @@ final class EntryRecord {
         return new Entry(index, epoch, KINDS[record[KIND]], Bytes.wrap(record, HEADER, record.length - HEADER));
     }
 
-    /** Checks and decodes the entry that fills the buffer. Returns it with an empty payload, or as {@link #damaged}. */
+    /** Checks and decodes the entry that fills the buffer. Returns it with an empty payload, or a placeholder if it is damaged. */
     static Entry decodeWithoutPayload(String group, int number, long index, ByteBuffer record)
             throws DamagedRecordException {
         if (!isIntact(number, index, record)) {
-            return damaged(index);
+            return DamagedEntries.placeholder(index);
         }
         return new Entry(index, epoch(group, index, record), KINDS[record.get(KIND)], Bytes.EMPTY);
-    }
-
-    /** Returns the placeholder for an entry that cannot be read. It is never returned to a reader of the log. */
-    static Entry damaged(long index) {
-        return new Entry(index, DamagedEntries.UNKNOWN_EPOCH, Entry.Kind.NOOP, Bytes.EMPTY);
     }
 
     /** Returns whether the record that fills the buffer has the right checksum. */

@@ -30,7 +30,7 @@ record LogState(@Nullable Bytes hardState, LogPosition floor, EpochRuns runs) {
         }
         for (Entry entry : batch.entries()) {
             if (entry.index() > floor.index()) {
-                changed = changed.with(entry.index(), entry.epoch());
+                changed = changed.with(entry.index(), DamagedEntries.epochOf(entry));
             }
         }
         LogPosition newFloor =

@@ -70,7 +70,7 @@ final class RocksLog implements Log {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
             lastMembership = Math.max(lastMembership, entry.index());
         }
-        if (entry.epoch() == DamagedEntries.UNKNOWN_EPOCH) {
+        if (DamagedEntries.epochOf(entry) == DamagedEntries.UNKNOWN_EPOCH) {
             damaged = DamagedEntries.with(damaged, entry.index());
         } else {
             forgetDamage(entry.index(), entry.index());

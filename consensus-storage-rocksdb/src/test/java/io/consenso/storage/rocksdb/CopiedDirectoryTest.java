@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,7 +103,9 @@ final class CopiedDirectoryTest {
             Writes.write(storage, Writes.put(List.of(zeros)));
         }
         copySparsely();
-        Segment segment = new CrashImage(directory).lastRecord().segment();
+        // After the start has repeated the record, the storage may delete the file.
+        Path link = Files.createLink(directory.resolve("link"), new CrashImage(directory).journal());
+        Segment segment = new Segment(link, Files.size(link));
         open().close();
         assertThat(hasHoles(segment)).isTrue();
         assertThat(isStamped()).isFalse();

@@ -166,6 +166,10 @@ final class TornTailTest {
             List<JournalRecord> records = image.records();
             JournalRecord damaged = records.get(records.size() - back);
             Damage.flipBit(damaged.segment().path(), damaged.at() + 1000);
+            assertThatThrownBy(() -> RocksStorage.open(image.directory(), SELF))
+                    .isInstanceOf(UnusableStorageException.class)
+                    .hasMessageMatching(".*entry [0-9]+ is damaged.*");
+            Damage.flipBit(damaged.segment().path(), damaged.at() + JournalRecord.HEADER);
             assertRefused(image);
         }
     }
