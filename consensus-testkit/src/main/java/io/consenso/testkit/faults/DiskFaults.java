@@ -40,6 +40,7 @@ final class DiskFaults {
     private final Set<PeerId> mayHaveHalted = new TreeSet<>();
     private final Set<PeerId> replaced = new TreeSet<>();
     private final Set<PeerId> wiped = new TreeSet<>();
+    private long replacements;
 
     /**
      * Creates the faults.
@@ -79,6 +80,10 @@ final class DiskFaults {
 
     Set<PeerId> replaced() {
         return Collections.unmodifiableSet(replaced);
+    }
+
+    long replacements() {
+        return replacements;
     }
 
     Set<PeerId> wiped() {
@@ -282,6 +287,7 @@ final class DiskFaults {
         }
         target.simulation().note("the disk of " + node.peer() + " is replaced");
         replaced.add(node.peer());
+        replacements++;
         processes.allowRestart(node);
         target.replaceDisk(node.peer());
         watch(node);

@@ -116,6 +116,11 @@ public final class Faults {
         return disks.mayHaveHalted();
     }
 
+    /** Returns how many times a disk was replaced since the start. */
+    public long replacements() {
+        return disks.replacements();
+    }
+
     /** Returns which replicas had their disk replaced since the start. */
     public Set<PeerId> replaced() {
         return disks.replaced();

@@ -11,8 +11,10 @@ import io.consenso.testkit.engine.MemoryLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,6 +27,7 @@ final class KnownDamage {
 
     private final SimulatedProcess process;
     private final SimulatedDisk disk;
+    private final Map<String, WatchedLog> logs = new HashMap<>();
     private final Set<String> inLog = new HashSet<>();
     private final Set<String> inSnapshot = new HashSet<>();
     private final Set<String> reminded = new HashSet<>();
@@ -111,7 +114,9 @@ final class KnownDamage {
 
     /** Returns the log of a group as this process reads it. */
     Log log(String group) {
-        return new WatchedLog(group, disk.log(group));
+        MemoryLog log = disk.log(group);
+        return logs.compute(
+                group, (name, known) -> known != null && known.log == log ? known : new WatchedLog(name, log));
     }
 
     private final class WatchedLog implements Log {

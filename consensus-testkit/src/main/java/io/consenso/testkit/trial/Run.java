@@ -230,7 +230,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         return first.group().faults();
     }
 
-    /** Counts the faults and the upgrades. If one group needs a restart of a node, the others may lose their leader. */
+    /**
+     * Counts the faults and the upgrades. If one group needs a restart of a node, the others may lose their leader. A disk
+     * that is replaced without a change of the members takes its promise with it, so a leader may need a new ballot.
+     */
     private long causesOfElections() {
         long restarts = groups.size() == 1
                 ? 0
@@ -238,6 +241,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                         .mapToLong(node -> node.incarnations() - 1)
                         .sum();
         return restarts
+                + (changesMembers ? 0 : faults().replacements())
                 + nodes.library().upgrades()
                 + nodes.application().timesOutOfThreads()
                 + faults().injected().values().stream()
