@@ -325,7 +325,7 @@ final class DamageTest {
 
     /** The provider accepts damaged entries. Then it must report them, and have everything else. */
     private static void assertRefusedOrReported(Path directory) throws IOException {
-        try (Storage storage = RocksStorage.at(directory).open(SELF)) {
+        try (Storage storage = RocksStorage.at(directory, CrashImage.LARGE).open(SELF)) {
             long damaged = storage.damage(GROUP).orElseThrow().lastEntry();
             Log log = storage.log(GROUP);
             assertThat(log.lastIndex()).isEqualTo(ENTRIES);
@@ -369,7 +369,7 @@ final class DamageTest {
     }
 
     private static void assertComplete(Path directory, int entries) throws IOException {
-        try (RocksStorage storage = RocksStorage.open(directory, SELF)) {
+        try (RocksStorage storage = RocksStorage.open(directory, SELF, CrashImage.LARGE)) {
             Log log = storage.log(GROUP);
             assertThat(log.lastIndex()).isEqualTo(entries);
             assertThat(log.hardState()).contains(Bytes.ofUtf8("vote"));

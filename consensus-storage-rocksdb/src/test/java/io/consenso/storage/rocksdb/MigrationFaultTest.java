@@ -73,9 +73,10 @@ final class MigrationFaultTest {
         assertThat(FormatOneSample.files(directory)).isEqualTo(before);
     }
 
-    /** Places the fault at later and later steps, until the process ends before it. */
-    private Set<State> sweep(int stride, IntFunction<DiskFault> faultAt) throws Exception {
+    /** Places the fault at later and later steps, until the process ends before it. Goes back if it has skipped a phase. */
+    private Set<State> sweep(int strideMax, IntFunction<DiskFault> faultAt) throws Exception {
         Set<State> seen = EnumSet.noneOf(State.class);
+        int stride = strideMax;
         for (int step = 1; step < 1000; step += stride) {
             Path directory = sample();
             Map<String, Integer> before = FormatOneSample.files(directory);
@@ -90,8 +91,14 @@ final class MigrationFaultTest {
             } catch (AssertionError e) {
                 throw new AssertionError(faultAt.apply(step) + ", " + outcome, e);
             }
-            if (outcome.exit() == 0 && outcome.report().isEmpty()) {
+            if (stride > 1 && seen.contains(State.NEW) && !seen.contains(State.COMMITTED)) {
+                seen.remove(State.NEW);
+                step -= stride;
+                stride /= 2;
+            } else if (outcome.exit() == 0 && outcome.report().isEmpty()) {
                 return seen;
+            } else if (seen.contains(State.COMMITTED)) {
+                stride = strideMax;
             }
         }
         throw new AssertionError("the process never ended without a fault");
