@@ -69,7 +69,7 @@ final class ScarceSpaceTest {
                 }
                 storage.write(batches);
                 storage.reclaim();
-                for (String group : asked) {
+                for (String group : List.copyOf(asked)) {
                     asked.remove(group);
                     storage.write(List.of(new GroupBatch(
                             group, Writes.compact(storage.log(group).lastIndex(), 1))));
