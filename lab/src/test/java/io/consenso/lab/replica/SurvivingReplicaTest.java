@@ -79,7 +79,7 @@ class SurvivingReplicaTest extends ReplicaTest {
                 return CompletableFuture.failedFuture(e);
             }
         });
-        runUntil(result::isDone);
+        assertThat(simulation.runUntil(result::isDone, Duration.ofMinutes(1))).isTrue();
         node.crash();
         cluster.forgetReplacement(peer);
         return result;
