@@ -7,6 +7,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Storage;
 import io.consenso.testkit.faults.Fault;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
@@ -19,6 +20,7 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.Work;
 import io.consenso.testkit.trace.Trace;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -443,10 +445,22 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private long snapshotBytes() {
         return cluster.nodes().stream()
                 .filter(SimulatedNode::isUp)
-                .flatMap(node -> node.storage().snapshots(Group.NAME).latest().stream())
+                .flatMap(node -> newestSnapshot(node.storage()).stream())
                 .mapToLong(SnapshotStore.Stored::length)
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns nothing while the description of the snapshot is damaged. */
+    private static Optional<SnapshotStore.Stored> newestSnapshot(Storage storage) {
+        try {
+            return storage.snapshots(Group.NAME).latest();
+        } catch (UncheckedIOException e) {
+            if (storage.damage(Group.NAME).isEmpty()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     private void clientsStop() {
