@@ -139,9 +139,11 @@ final class Reclaimer implements Closeable {
                 .max()
                 .orElse(0);
         boolean isShort = isLow || budget.isShort(pool.usedBytes() + database.bytes(), snapshotBytes);
-        attempt(() -> database.allowCompactions(!isShort));
+        // The log grows while RocksDB compacts, and stopping a compaction takes time.
+        boolean mayCompact = !isShort && !budget.isShort(pool.usedBytes() + 2 * database.bytes(), snapshotBytes);
+        attempt(() -> database.allowCompactions(mayCompact));
         long removed = removedBytes.get();
-        if ((isShort || removed >= GARBAGE_BYTES_MIN) && reclaim(logs, isShort, isLow)) {
+        if ((!mayCompact || removed >= GARBAGE_BYTES_MIN) && reclaim(logs, isShort, isLow)) {
             removedBytes.addAndGet(-removed);
         }
         if (!pool.hasSpare()) {
@@ -225,7 +227,12 @@ final class Reclaimer implements Closeable {
             budget.require(Use.FREEING, needed);
             // RocksDB learns the floors only now.
             pool.releaseUnused();
-            database.compact();
+            budget.claim(needed);
+            try {
+                database.compact();
+            } finally {
+                budget.claim(0);
+            }
             remainingBytes = Math.max(0, database.bytes() - needed);
         }
     }

@@ -277,6 +277,10 @@ final class SegmentPool implements Closeable {
             try {
                 return create(size);
             } catch (IOException e) {
+                if (executor.isShutdown()) {
+                    // Closing has interrupted it, and should not wait for a checkpoint.
+                    throw e;
+                }
                 LOG.debug("{}: using the oldest file of the journal again", directory, e);
             }
         }

@@ -45,6 +45,7 @@ final class SpaceBudget {
     private final RocksOptions options;
     private final long segmentBytes;
     private volatile long totalBytes;
+    private volatile long claimedBytes;
     private volatile boolean isEnough = true;
     private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
 
@@ -128,6 +129,12 @@ final class SpaceBudget {
         return bytes + kept + (use == Use.GROWING ? 2 : 1) * OVERHEAD_BYTES;
     }
 
+    /** Keeps commands from the space that a long step will write. The step passes 0 when it has ended. */
+    void claim(long bytes) {
+        claimedBytes = bytes;
+        measure();
+    }
+
     /** Returns a recent result of {@link #measure}. */
     boolean isEnough() {
         return System.nanoTime() - measuredAtNanos < VALID_NANOS ? isEnough : measure();
@@ -136,7 +143,7 @@ final class SpaceBudget {
     /** Returns whether enough space is free for commands now. Logs each change. */
     synchronized boolean measure() {
         totalBytes = volume.totalBytes().getAsLong();
-        long free = freeBytes();
+        long free = Math.max(0, freeBytes() - claimedBytes);
         long reserve = reserveBytes();
         if (isEnough && free < reserve) {
             isEnough = false;

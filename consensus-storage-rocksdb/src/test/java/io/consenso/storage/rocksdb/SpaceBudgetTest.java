@@ -97,6 +97,36 @@ final class SpaceBudgetTest {
     }
 
     @Test
+    void commandsKeepClearOfTheSpaceThatACompactionNeeds() {
+        SpaceBudget budget =
+                new SpaceBudget("a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksOptions.defaults());
+
+        budget.claim(300 * MIB);
+
+        assertThat(budget.isEnough()).isFalse();
+        assertThat(budget.allows(SpaceBudget.Use.GROWING, 16 * MIB))
+                .as("commands in progress")
+                .isTrue();
+        budget.claim(0);
+        assertThat(budget.isEnough()).isTrue();
+    }
+
+    @Test
+    void closingBeginsNoCheckpoint() throws IOException {
+        RocksOptions options = RocksOptions.builder().journalBytesMax(MIB).build();
+        RocksStorage.open(root, SELF, options).close();
+        File rocks = root.resolve("log/rocksdb").toFile();
+        String[] tables = rocks.list((directory, name) -> name.endsWith(".sst"));
+
+        try (RocksStorage storage = RocksStorage.open(root, SELF, options)) {
+            // The second entry begins a file, and closing interrupts the creation of the next one.
+            append(storage, "g", 2, 40_000);
+        }
+
+        assertThat(rocks.list((directory, name) -> name.endsWith(".sst"))).containsExactlyInAnyOrder(tables);
+    }
+
+    @Test
     void aReserveThatIsSetDoesNotFollowTheVolume() {
         RocksOptions options = RocksOptions.builder().freeBytesMin(64 * MIB).build();
 
