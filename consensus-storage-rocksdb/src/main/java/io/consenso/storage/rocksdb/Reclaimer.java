@@ -133,6 +133,8 @@ final class Reclaimer implements Closeable {
     synchronized boolean look() throws IOException {
         boolean isLow = pool.takeRefusal();
         isLow |= !budget.measure();
+        // In this order, no group that is counted as removed is among the logs.
+        long removed = removedBytes.get();
         List<RocksLog> logs = groups.logs();
         long snapshotBytes = logs.stream()
                 .mapToLong(log -> groups.snapshotBytes(log.group()))
@@ -142,7 +144,6 @@ final class Reclaimer implements Closeable {
         // The log grows while RocksDB compacts, and stopping a compaction takes time.
         boolean mayCompact = !isShort && !budget.isShort(pool.usedBytes() + 2 * database.bytes(), snapshotBytes);
         attempt(() -> database.allowCompactions(mayCompact));
-        long removed = removedBytes.get();
         if ((!mayCompact || removed >= GARBAGE_BYTES_MIN) && reclaim(logs, isShort, isLow)) {
             removedBytes.addAndGet(-removed);
         }
