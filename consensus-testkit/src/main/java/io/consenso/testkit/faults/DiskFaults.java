@@ -114,10 +114,13 @@ final class DiskFaults {
             case ROT_FETCH -> flip(disk);
             case ROT_VOTE -> damage(node, disk::damageHardStates);
             case ROT_ENTRY ->
-                fault.number() % 2 == 0
+                fault.number() % 2 == 0 && target.canRepair(node.peer())
                         ? damageRepairably(node, () -> disk.damageEntryRepairablyAt(fault.number() / 1000.0))
                         : damage(node, () -> disk.damageEntryAt(fault.number() / 1000.0));
-            case ROT_SNAPSHOT -> damageRepairably(node, () -> damageSnapshots(disk));
+            case ROT_SNAPSHOT ->
+                target.canRepair(node.peer())
+                        ? damageRepairably(node, () -> damageSnapshots(disk))
+                        : damage(node, disk::damageSnapshots);
             case LOST_DISK -> damage(node, () -> lose(node));
             case WIPED_DISK -> damage(node, this::hasJoinedOrIsLate, () -> wipe(node));
             default -> throw new IllegalArgumentException("no fault of a disk: " + fault);

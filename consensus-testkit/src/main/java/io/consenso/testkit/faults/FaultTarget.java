@@ -59,6 +59,9 @@ interface FaultTarget {
     /** Tells the operator that the replicas of this node have repaired their damage. */
     void diskRepaired(PeerId peer);
 
+    /** Returns whether the engines of this node can repair damage. */
+    boolean canRepair(PeerId peer);
+
     /** Returns whether a replica of this node knows of damage that it has not repaired yet. */
     boolean isRepairing(PeerId peer);
 
@@ -145,6 +148,11 @@ interface FaultTarget {
 
         @Override
         public void diskRepaired(PeerId peer) {}
+
+        @Override
+        public boolean canRepair(PeerId peer) {
+            return false;
+        }
 
         @Override
         public boolean isRepairing(PeerId peer) {

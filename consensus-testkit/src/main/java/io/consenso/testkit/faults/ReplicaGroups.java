@@ -102,6 +102,11 @@ final class ReplicaGroups implements FaultTarget {
     }
 
     @Override
+    public boolean canRepair(PeerId peer) {
+        return groups.stream().allMatch(group -> group.canRepair(peer));
+    }
+
+    @Override
     public boolean isRepairing(PeerId peer) {
         return groups.stream()
                 .anyMatch(group -> group.replica(peer).flatMap(Replica::damage).isPresent());

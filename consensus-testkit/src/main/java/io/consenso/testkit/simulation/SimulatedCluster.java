@@ -121,6 +121,11 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return this;
     }
 
+    /** Returns whether the engine of this member {@linkplain EngineFactory#canRepair() can repair} damaged data. */
+    public boolean canRepair(PeerId peer) {
+        return engines.apply(peer).canRepair();
+    }
+
     /** Sets the engine for {@link MemberSetup.Kind#OTHER_SETTINGS}. */
     public SimulatedCluster<S> wrongEngine(EngineFactory<?> engine) {
         wrongEngine = Optional.of(engine);

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.Faults;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -72,6 +74,30 @@ class FaultAtlasTest extends ReplicaTest {
         assertThat(faults.mayHaveHalted()).isEmpty();
         assertThat(faults.replaced()).isEmpty();
         assertThat(cluster.halted()).isEmpty();
+        assertThatAllIsWell();
+    }
+
+    @Test
+    void anEngineThatCannotRepairGetsANewDiskForADamagedEntry() {
+        isReplacedWithoutRepair("rot-entry n2 4s =998");
+    }
+
+    @Test
+    void anEngineThatCannotRepairGetsANewDiskForADamagedSnapshot() {
+        isReplacedWithoutRepair("rot-snapshot n2 4s");
+    }
+
+    private void isReplacedWithoutRepair(String rot) {
+        Faults faults = apply("1.499s " + rot + "; 1.5s crash n2 0.5s");
+        EngineFactory<?> engine = engine();
+        cluster.engine(peer -> (EngineFactory<?>) Proxy.newProxyInstance(
+                EngineFactory.class.getClassLoader(),
+                new Class<?>[] {EngineFactory.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("canRepair") ? false : method.invoke(engine, arguments)));
+        load(7_000);
+        assertThat(faults.isRepairing()).isFalse();
+        assertThat(faults.replaced()).containsExactly(N2);
         assertThatAllIsWell();
     }
 
