@@ -1,0 +1,77 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.util.HexFormat;
+
+/**
+ * Makes text from peers, clients and users safe for logs, terminals and the messages of exceptions. The result is one
+ * line of bounded length. Characters that are invisible or that control the display appear as Java escapes: control
+ * characters, line breaks, direction marks and unpaired surrogates. All other text stays as it is, so a second pass
+ * changes nothing.
+ */
+@Internal
+public final class ForeignText {
+    private static final int LINE_LENGTH_MAX = 1_000;
+    private static final int NAME_LENGTH_MAX = 300;
+    private static final String CUT = "...";
+
+    private ForeignText() {}
+
+    /** Returns a message as a safe line of at most 1,000 characters. */
+    public static String line(String text) {
+        return line(text, LINE_LENGTH_MAX);
+    }
+
+    /** Returns a safe line of at most {@code lengthMax} characters, which is 3 or more. A cut line ends with dots. */
+    public static String line(String text, int lengthMax) {
+        StringBuilder line = new StringBuilder();
+        int cutAt = 0;
+        for (int i = 0; i < text.length() && line.length() <= lengthMax; ) {
+            int character = text.codePointAt(i);
+            i += Character.charCount(character);
+            append(line, character);
+            if (line.length() <= lengthMax - CUT.length()) {
+                cutAt = line.length();
+            }
+        }
+        return line.length() <= lengthMax ? line.toString() : line.substring(0, cutAt) + CUT;
+    }
+
+    /** Returns a name, an address or another input in single quotes, as a safe line of at most 300 characters. */
+    public static String quoted(String text) {
+        return "'" + line(text, NAME_LENGTH_MAX) + "'";
+    }
+
+    /** Returns the message of the exception as a safe line, or its class name if it has no message. */
+    public static String reason(Throwable error) {
+        String message = error.getMessage();
+        return line(message == null ? error.toString() : message);
+    }
+
+    private static void append(StringBuilder line, int character) {
+        switch (character) {
+            case '\n' -> line.append("\\n");
+            case '\r' -> line.append("\\r");
+            case '\t' -> line.append("\\t");
+            default -> {
+                if (isVisible(character)) {
+                    line.appendCodePoint(character);
+                } else {
+                    for (char unit : Character.toChars(character)) {
+                        line.append("\\u").append(HexFormat.of().toHexDigits(unit));
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean isVisible(int character) {
+        int type = Character.getType(character);
+        return type != Character.CONTROL
+                && type != Character.FORMAT
+                && type != Character.LINE_SEPARATOR
+                && type != Character.PARAGRAPH_SEPARATOR
+                && type != Character.SURROGATE;
+    }
+}
