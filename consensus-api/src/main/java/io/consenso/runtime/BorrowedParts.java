@@ -6,6 +6,7 @@ import static io.consenso.runtime.Replica.Builder.required;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BorrowedParts {
     /**
-     * A storage takes one write at a time, so all its replicas share one lane. The references are weak, because the
+     * A storage takes one write at a time, so all its replicas share one lane, and one budget. The references are weak, because the
      * replicas of a simulated process that crashes are never closed. Guards itself and the groups of each value.
      */
     private static final Map<Storage, WeakReference<Users>> USERS = new WeakHashMap<>();
@@ -43,7 +44,8 @@ final class BorrowedParts {
 
     Host host = Host.system();
 
-    private record Users(Host host, LogLane log, Set<String> groups, Map<String, Replica> started) {}
+    private record Users(
+            Host host, LogLane log, MemoryBudget budget, Set<String> groups, Map<String, Replica> started) {}
 
     interface Start {
         Replica on(Node node) throws IOException;
@@ -55,8 +57,8 @@ final class BorrowedParts {
         Storage store = required(storage, "storage");
         Loan loan = new Loan(join(store, group), group);
         try {
-            Replica replica =
-                    start.on(Node.borrowing(addresses(peer, carrier), store, host, loan.users.log(), loan::end));
+            Replica replica = start.on(Node.borrowing(
+                    addresses(peer, carrier), store, host, loan.users.log(), loan.users.budget(), loan::end));
             loan.users.started().put(group, replica);
             return replica;
         } catch (Throwable t) {
@@ -83,7 +85,8 @@ final class BorrowedParts {
             WeakReference<Users> known = USERS.get(store);
             Users users = known == null ? null : known.get();
             if (users == null || users.host() != host || users.groups().isEmpty()) {
-                users = new Users(host, new LogLane(store, host), new HashSet<>(), new ConcurrentHashMap<>());
+                MemoryBudget budget = MemoryBudget.of(MemoryBudget.defaultBytes());
+                users = new Users(host, new LogLane(store, host), budget, new HashSet<>(), new ConcurrentHashMap<>());
                 USERS.put(store, new WeakReference<>(users));
                 Map<String, Replica> started = users.started();
                 store.onSnapshotNeeded(

@@ -4,10 +4,12 @@ package io.consenso.runtime;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ public final class Node implements AutoCloseable {
     private final Storage storage;
     private final Host host;
     private final LogLane log;
+    private final MemoryBudget budget;
     private final Closeable shared;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
@@ -49,19 +52,22 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(AddressBook addresses, Storage storage, Host host, LogLane log, Closeable shared) {
+    private Node(
+            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget, Closeable shared) {
         this.addresses = addresses;
         self = addresses.self();
         transport = addresses.transport();
         this.storage = storage;
         this.host = host;
         this.log = log;
+        this.budget = budget;
         this.shared = shared;
     }
 
     /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
-    static Node borrowing(AddressBook addresses, Storage storage, Host host, LogLane log, Closeable loan) {
-        Node node = new Node(addresses, storage, host, log, loan);
+    static Node borrowing(
+            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget, Closeable loan) {
+        Node node = new Node(addresses, storage, host, log, budget, loan);
         node.replicasClosed = true;
         return node;
     }
@@ -78,11 +84,24 @@ public final class Node implements AutoCloseable {
 
     /** Opens the storage and returns a node that uses this source of time, randomness and threads. */
     public static Node start(Transport transport, Storage.Provider storage, Host host) throws IOException {
+        return start(transport, storage, NodeOptions.defaults(), host);
+    }
+
+    /** Opens the storage and returns a node with these limits. */
+    public static Node start(Transport transport, Storage.Provider storage, NodeOptions options) throws IOException {
+        return start(transport, storage, options, Host.system());
+    }
+
+    /** Opens the storage and returns a node with these limits and this source of time, randomness and threads. */
+    public static Node start(Transport transport, Storage.Provider storage, NodeOptions options, Host host)
+            throws IOException {
         try {
+            MemoryBudget budget = MemoryBudget.of(options.memoryBytesMax());
+            transport.limit(budget, options.connectionsMax());
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            Node node = new Node(new AddressBook(self, transport), opened, host, log, () -> {
+            Node node = new Node(new AddressBook(self, transport), opened, host, log, budget, () -> {
                 try (opened) {
                     transport.close();
                     log.close();
@@ -107,6 +126,29 @@ public final class Node implements AutoCloseable {
     /** Returns the id of this process. */
     public PeerId self() {
         return self;
+    }
+
+    /** Returns the memory budget, which tells its size, its use and its refusals. */
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** Returns how many remote clients are connected. */
+    public int clients() {
+        return transport.clients();
+    }
+
+    /**
+     * Returns how many frames the transport has dropped. {@link io.consenso.Status#framesDropped} counts those that a
+     * replica has dropped.
+     */
+    public long framesDropped() {
+        return transport.framesDropped();
+    }
+
+    /** Returns when the certificate of this process expires, if it has one. */
+    public Optional<Instant> certificateExpiry() {
+        return transport.certificateExpiry();
     }
 
     /** Returns a builder for this process's replica of a group. The name of the group is the same on all members. */

@@ -420,6 +420,14 @@ public final class Replica implements AutoCloseable {
                 loop.fault());
     }
 
+    /**
+     * Returns the node of this replica, for its metrics. A replica of the deprecated {@link #builder()} has a node of
+     * its own.
+     */
+    public Node node() {
+        return parts.node();
+    }
+
     /** Returns the ids of the group and of its history, or empty while this replica waits to form or join the group. */
     public Optional<GroupIdentity> identity() {
         return parts.identity().get();

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,6 +117,44 @@ public interface Transport extends Closeable {
         return Integer.MAX_VALUE;
     }
 
+    /**
+     * Sets the limits of the node that owns this transport. Called once, before the node subscribes. Frames that are
+     * being read and frames that wait to be sent must draw from the budget. A transport that wraps another one must
+     * forward this call. By default, it has no effect.
+     *
+     * @param connectionsMax how many connections may be open. Clients must not take those that members need
+     */
+    default void limit(MemoryBudget budget, int connectionsMax) {}
+
+    /**
+     * Returns false if the queue for this peer is too full for a frame of this length. Never blocks. By default, there
+     * is always room.
+     */
+    default boolean hasRoom(PeerId to, long frameBytes) {
+        return true;
+    }
+
+    /**
+     * Closes the connection of a client after the frames that are queued for it. The client then repeats its open
+     * requests. By default, has no effect.
+     */
+    default void disconnect(PeerId client) {}
+
+    /** Returns how many frames this transport has dropped, for any reason and in both directions. By default, 0. */
+    default long framesDropped() {
+        return 0;
+    }
+
+    /** Returns how many remote clients are connected. By default, 0. */
+    default int clients() {
+        return 0;
+    }
+
+    /** Returns when the certificate of this process expires, if it has one. By default, it has none. */
+    default Optional<Instant> certificateExpiry() {
+        return Optional.empty();
+    }
+
     /** Closes all connections. Calling it again has no effect. */
     @Override
     void close();
@@ -131,6 +170,23 @@ public interface Transport extends Closeable {
     interface Receiver {
         /** Called with each complete frame. The transport has checked the identity of the peer. */
         void onFrame(PeerId from, Bytes frame);
+
+        /**
+         * Called in place of {@link #onFrame} by a transport that can pause the connection of a client. If it returns
+         * false, the transport keeps the frame, delivers no later frame of this client, and offers it again after a few
+         * milliseconds. By default, calls {@link #onFrame} and returns true.
+         */
+        default boolean offerFrame(PeerId client, Bytes frame) {
+            onFrame(client, frame);
+            return true;
+        }
+
+        /**
+         * Called each time a connection to the peer is refused, by either side.
+         *
+         * @param isLasting whether repeating does not help, as with a wrong cluster name, version or certificate
+         */
+        default void onRefusal(PeerId peer, String reason, boolean isLasting) {}
 
         /**
          * Called when a new connection to the peer carries frames. Without this call, a replica repeats a lost

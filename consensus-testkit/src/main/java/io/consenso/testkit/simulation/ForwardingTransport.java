@@ -4,9 +4,11 @@ package io.consenso.testkit.simulation;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +81,36 @@ public abstract class ForwardingTransport implements Transport {
     @Override
     public void send(String group, PeerId to, Frame frame) {
         transport.send(group, to, frame);
+    }
+
+    @Override
+    public void limit(MemoryBudget budget, int connectionsMax) {
+        transport.limit(budget, connectionsMax);
+    }
+
+    @Override
+    public boolean hasRoom(PeerId to, long frameBytes) {
+        return transport.hasRoom(to, frameBytes);
+    }
+
+    @Override
+    public void disconnect(PeerId client) {
+        transport.disconnect(client);
+    }
+
+    @Override
+    public long framesDropped() {
+        return transport.framesDropped();
+    }
+
+    @Override
+    public int clients() {
+        return transport.clients();
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return transport.certificateExpiry();
     }
 
     @Override

@@ -1,0 +1,112 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.spi.MemoryBudget;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The limits of a {@link Node}, which all its groups share. */
+public final class NodeOptions {
+    private static final long MEMORY_BYTES_MIN = 1 << 20;
+
+    /** For 10,000 clients and 1,000 peers. */
+    private static final int DEFAULT_CONNECTIONS_MAX = 11_000;
+
+    /** The limit that the JVM sets on macOS. */
+    private static final long ASSUMED_FILES_MAX = 10_240;
+
+    private static final Pattern FILES_MAX = Pattern.compile("Max open files +(\\d{1,18}) ");
+
+    private final long memoryBytesMax;
+    private final int connectionsMax;
+
+    private NodeOptions(Builder set) {
+        memoryBytesMax = set.memoryBytesMax;
+        connectionsMax = set.connectionsMax;
+    }
+
+    /** Returns a builder with the defaults. */
+    public static Builder builder() {
+        return new Builder(MemoryBudget.defaultBytes(), connectionsFor(filesMax()));
+    }
+
+    /** Returns the defaults. */
+    public static NodeOptions defaults() {
+        return builder().build();
+    }
+
+    /** Returns a builder that starts with these settings. */
+    public Builder toBuilder() {
+        return new Builder(memoryBytesMax, connectionsMax);
+    }
+
+    public long memoryBytesMax() {
+        return memoryBytesMax;
+    }
+
+    public int connectionsMax() {
+        return connectionsMax;
+    }
+
+    static int connectionsFor(long filesMax) {
+        long rest = filesMax - Math.max(512, filesMax / 4);
+        return (int) Math.min(DEFAULT_CONNECTIONS_MAX, Math.max(rest, filesMax / 4));
+    }
+
+    private static long filesMax() {
+        try {
+            Matcher limit =
+                    FILES_MAX.matcher(Files.readString(Path.of("/proc/self/limits"), StandardCharsets.ISO_8859_1));
+            return limit.find() ? Long.parseLong(limit.group(1)) : ASSUMED_FILES_MAX;
+        } catch (IOException | SecurityException e) {
+            return ASSUMED_FILES_MAX;
+        }
+    }
+
+    /** Collects settings. Each one that is not set keeps its default. */
+    public static final class Builder {
+        private long memoryBytesMax;
+        private int connectionsMax;
+
+        private Builder(long memoryBytesMax, int connectionsMax) {
+            this.memoryBytesMax = memoryBytesMax;
+            this.connectionsMax = connectionsMax;
+        }
+
+        /**
+         * Sets how many bytes the queues of all groups and connections may use together; see {@link MemoryBudget}. Past
+         * it, work waits or callers get {@code Overloaded}. State machines are not included. At least 1 MiB. Default: a
+         * third of the maximum heap.
+         */
+        public Builder memoryBytesMax(long bytes) {
+            memoryBytesMax = bytes;
+            return this;
+        }
+
+        /**
+         * Sets how many connections the transport may have. Further clients are refused. Default: the limit of open
+         * files, less a quarter or 512 for the storage and the application; at most 11,000. Except on Linux, the limit
+         * is assumed to be 10,240.
+         */
+        public Builder connectionsMax(int connections) {
+            connectionsMax = connections;
+            return this;
+        }
+
+        /** Throws {@link IllegalArgumentException} if a setting cannot work. */
+        public NodeOptions build() {
+            if (memoryBytesMax < MEMORY_BYTES_MIN) {
+                throw new IllegalArgumentException("memoryBytesMax must be at least 1 MiB, is " + memoryBytesMax);
+            }
+            if (connectionsMax <= 0) {
+                throw new IllegalArgumentException("connectionsMax must be positive, is " + connectionsMax);
+            }
+            return new NodeOptions(this);
+        }
+    }
+}
