@@ -142,6 +142,11 @@ final class LogTail implements LogView {
         return unsyncedBytes + bytes >= unsyncedBytesMax;
     }
 
+    /** Returns whether the entries from this index on can be read without the disk. */
+    synchronized boolean isInMemory(long index) {
+        return index >= memoryFrom;
+    }
+
     /** Returns whether any entry up to this index is not durable yet. */
     synchronized boolean isUnsyncedBelow(long index) {
         return !inFlight.isEmpty() && inFlight.peek().lowestIndex() <= index;

@@ -151,6 +151,11 @@ final class Reads {
         count -= queries;
     }
 
+    /** Frees the place of a query that is answered or dropped. */
+    void leave(Read read) {
+        leave(1);
+    }
+
     synchronized int count() {
         return count;
     }
