@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.ConsensusException;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -101,7 +102,7 @@ final class Callbacks {
 
     /** Continues with the waiting actions on another lane, if one is available. */
     private void activate() {
-        if (idle.isEmpty() && lanes.size() < LANES_MAX) {
+        if (idle.isEmpty() && mayAddLane()) {
             Host.Lane another = host.lane(name + "-callbacks-" + (lanes.size() + 1));
             lanes.add(another);
             idle.push(another);
@@ -110,7 +111,16 @@ final class Callbacks {
         if (next != null) {
             active = next;
             next.execute(() -> work(next));
+            if (closed) {
+                // The thread that closes may have stopped waiting.
+                next.execute(next::close);
+            }
         }
+    }
+
+    /** Closing also ends the idle lanes, so new ones may replace them. */
+    private boolean mayAddLane() {
+        return lanes.size() < (closed ? 2 * LANES_MAX : LANES_MAX);
     }
 
     private void work(Host.Lane lane) {
@@ -125,7 +135,9 @@ final class Callbacks {
         Runnable next = lane == active ? waiting.poll() : null;
         if (next == null) {
             active = lane == active ? null : active;
-            idle.push(lane);
+            if (!closed) {
+                idle.push(lane);
+            }
         }
         return next;
     }
@@ -145,34 +157,60 @@ final class Callbacks {
 
     private synchronized void activateIfBlocked(long finishedBefore) {
         isWatched = false;
-        if (!closed) {
-            if (finished == finishedBefore && !waiting.isEmpty()) {
-                activate();
-            }
+        if (finished == finishedBefore && !waiting.isEmpty()) {
+            activate();
+        }
+        if (closed && (waiting.isEmpty() || !mayAddLane())) {
+            timers.close();
+        } else {
             watch();
         }
     }
 
     private void run(Runnable callback) {
         try {
-            callback.run();
+            Surroundings.isolate(callback::run);
         } catch (Throwable t) {
             LOG.warn("{}: a callback threw", name, t);
         }
     }
 
-    /**
-     * Sends the last event. Returns when all submitted actions have run, or immediately if an action calls this method.
-     */
+    /** Closes this object with a limit of its own. */
     void close() {
-        List<Host.Lane> ending;
+        close(new CloseWait(host));
+    }
+
+    /**
+     * Sends the last event. Returns when all submitted actions have run, when the time is over, or immediately if an
+     * action calls this method. The remaining actions then run later.
+     */
+    void close(CloseWait wait) {
+        boolean wasOver = wait.isOver();
         synchronized (this) {
             closed = true;
-            ending = List.copyOf(lanes);
+            idle.clear();
         }
-        ending.forEach(Host.Lane::close);
+        Host.Lane lane = laneAt(0);
+        for (int i = 1; lane != null; i++) {
+            wait.close(lane);
+            lane = laneAt(i);
+        }
         tell(ReplicaListener::onClosed);
-        events.close();
-        timers.close();
+        wait.close(events);
+        if (!wasOver && wait.isOver()) {
+            LOG.warn("{}: a listener or a callback blocks; closing continues without it", name);
+        }
+        if (!hasWaiting()) {
+            // Otherwise the timer continues with the actions behind one that blocks, and then ends its lane.
+            timers.close();
+        }
+    }
+
+    private synchronized Host.@Nullable Lane laneAt(int index) {
+        return index < lanes.size() ? lanes.get(index) : null;
+    }
+
+    private synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -11,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The host of one replica. It halts the replica if one of its tasks throws or cannot be started, for example because
  * the process has no memory or no thread left. Otherwise the replica would stop without reporting a fault.
+ *
+ * <p>Lanes that may run application code do so in the {@link Surroundings} of the thread that has created this host.
  */
 final class ReplicaHost implements Host {
     private final Host host;
+    private final Surroundings surroundings = Surroundings.capture();
     private volatile @Nullable Consumer<Throwable> halting;
 
     ReplicaHost(Host host) {
@@ -47,7 +51,7 @@ final class ReplicaHost implements Host {
 
     @Override
     public Lane lane(String name) {
-        return new HaltingLane(host.lane(name));
+        return new HaltingLane(surroundings.around(host.lane(name)));
     }
 
     @Override
@@ -55,9 +59,19 @@ final class ReplicaHost implements Host {
         return new HaltingLane(host.lightLane(name));
     }
 
+    /** Waits in spite of interrupts, so that a leader hands over even if the thread that closes it is interrupted. */
     @Override
     public void await(CompletableFuture<?> future, long nanosMax) {
+        long start = host.nanoTime();
+        boolean wasInterrupted = Thread.interrupted();
         host.await(future, nanosMax);
+        while (Thread.interrupted()) {
+            wasInterrupted = true;
+            host.await(future, Math.max(0, nanosMax - (host.nanoTime() - start)));
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Halts the replica. Throws the error if the replica has not started or is closed. */
@@ -67,8 +81,10 @@ final class ReplicaHost implements Host {
             halt.accept(thrown);
         } else if (thrown instanceof Error error) {
             throw error;
+        } else if (thrown instanceof RuntimeException unchecked) {
+            throw unchecked;
         } else {
-            throw (RuntimeException) thrown;
+            throw new IllegalStateException(thrown);
         }
     }
 
@@ -119,6 +135,11 @@ final class ReplicaHost implements Host {
         @Override
         public void close() {
             lane.close();
+        }
+
+        @Override
+        public void close(long nanosMax) {
+            lane.close(nanosMax);
         }
     }
 }

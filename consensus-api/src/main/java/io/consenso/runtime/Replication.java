@@ -58,8 +58,8 @@ sealed interface Replication {
     }
 
     /**
-     * Returns the replication for a state. Throws {@link IllegalArgumentException} if the state implements more than
-     * one style.
+     * Returns the replication for a state, whose calls get the context class loader of the calling thread. Throws {@link
+     * IllegalArgumentException} if the state implements more than one style.
      */
     static Replication of(ReplicatedState state) {
         boolean isDeciding = state instanceof DecidingStateMachine;
@@ -69,12 +69,12 @@ sealed interface Replication {
                     state.getClass().getName() + " implements more than one style of replication");
         }
         if (state instanceof DecidingStateMachine deciding) {
-            return new SemiActive(deciding);
+            return new SemiActive(new SurroundedState.Deciding(deciding));
         }
         if (state instanceof PrimaryStateMachine primary) {
-            return new Passive(primary);
+            return new Passive(new SurroundedState.Primary(primary));
         }
-        return new Active((StateMachine) state);
+        return new Active(new SurroundedState.Active((StateMachine) state));
     }
 
     /** The replica is a witness: it has no state and applies no commands. */

@@ -101,7 +101,7 @@ final class SnapshotWriter {
     private void release(ReplicatedState.Snapshot state) {
         try {
             state.release();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             LOG.warn("{}: a snapshot's release() threw", name, e);
         }
     }

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 public interface Host {
     /**
      * Returns the host for production, which uses the system clocks, securely seeded random generators and real
-     * threads.
+     * threads. The threads end when the last lane has been closed.
      */
     static Host system() {
         return SystemHost.INSTANCE;
@@ -78,9 +78,18 @@ public interface Host {
 
         /**
          * Runs the tasks that were submitted before, then ends the lane. Returns when the lane has ended, or
-         * immediately if a task of the same lane calls it. Two lanes that close each other deadlock.
+         * immediately if a task of the same lane calls it. Two lanes that close each other deadlock. The lanes of
+         * {@link Host#system()} do not wait for a task that has called {@link System#exit}.
          */
         @Override
         void close();
+
+        /**
+         * Ends the lane like {@link #close()}, but returns after this time at the latest. Tasks that have not run by then
+         * run later. By default, waits without a limit.
+         */
+        default void close(long nanosMax) {
+            close();
+        }
     }
 }

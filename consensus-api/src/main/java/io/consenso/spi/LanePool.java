@@ -26,6 +26,8 @@ final class LanePool implements Executor {
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
     private boolean isWaking;
 
+    private volatile boolean isEnded;
+
     /** @param retrying runs an action now, and again later if it throws an error */
     LanePool(ThreadFactory threads, Executor retrying) {
         this.threads = threads;
@@ -38,6 +40,12 @@ final class LanePool implements Executor {
             tasks.add(task);
         }
         wakeIfNeeded();
+    }
+
+    /** Lets each thread end as soon as it is idle. */
+    synchronized void end() {
+        isEnded = true;
+        idle.forEach(worker -> LockSupport.unpark(worker.thread));
     }
 
     /** Never throws: the caller would lose the task that it has taken, or submit one twice. */
@@ -105,8 +113,8 @@ final class LanePool implements Executor {
                 woken();
                 for (Runnable task = next(this); task != null; task = next(this)) {
                     wakeIfNeeded();
-                    // An interrupt for one lane must not reach another one.
-                    Thread.interrupted();
+                    // What one lane has left on the thread must not reach another one.
+                    Surroundings.library().reset();
                     task.run();
                 }
             } while (awaitCall());
@@ -117,11 +125,12 @@ final class LanePool implements Executor {
             LockSupport.unpark(thread);
         }
 
-        /** Returns false if this thread must end, because it was not needed for a while. */
+        /** Returns false if this thread must end, because the pool has ended or has not needed it for a while. */
         private boolean awaitCall() {
+            Surroundings.library().reset();
             long since = System.nanoTime();
             while (!isCalled) {
-                if (System.nanoTime() - since >= IDLE_NANOS && retire(this)) {
+                if ((isEnded || System.nanoTime() - since >= IDLE_NANOS) && retire(this)) {
                     return false;
                 }
                 Thread.interrupted();

@@ -5,47 +5,36 @@ package io.consenso.spi;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The host for production. All lanes share a pool of daemon threads.
- * A separate thread handles all timers, and never runs the tasks of a lane.
- */
+/** The host for production. All lanes share its threads, which exist from the first task until the last lane has ended. */
 final class SystemHost implements Host {
-    static final Host INSTANCE = new SystemHost(Thread::new);
+    static final Host INSTANCE = new SystemHost(Surroundings.library().threads("consenso-lanes"));
 
     private static final Logger LOG = LoggerFactory.getLogger(Host.class);
-    private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long EXIT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
     private final SecureRandom seeds = new SecureRandom();
+    private final ThreadFactory factory;
 
-    private final ScheduledThreadPoolExecutor timers;
-    private final LanePool pool;
+    // Guarded by this.
+    private @Nullable HostThreads shared;
+    private int users;
 
-    /**
-     * @param threads creates the threads for lanes; their names are set here
-     */
-    SystemHost(ThreadFactory threads) {
-
-        timers = new ScheduledThreadPoolExecutor(1, task -> named("consenso-timers", new Thread(task)));
-        timers.setRemoveOnCancelPolicy(true);
-        // Create the thread now: it retries when the process cannot create more threads.
-        timers.prestartCoreThread();
-        pool = new LanePool(task -> named("consenso-lanes", threads.newThread(task)), this::handOver);
-    }
-
-    private static Thread named(String name, Thread thread) {
-        thread.setName(name);
-        thread.setDaemon(true);
-        return thread;
+    /** @param factory creates the threads for lanes */
+    SystemHost(ThreadFactory factory) {
+        this.factory = factory;
     }
 
     @Override
@@ -73,21 +62,18 @@ final class SystemHost implements Host {
         return new SharedLane(name, true);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // timers are never cancelled, and their tasks catch all exceptions
-    private void runAfter(long delayNanos, Runnable handOver) {
-        timers.schedule(() -> handOver(handOver), Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+    private synchronized HostThreads acquire() {
+        if (shared == null) {
+            shared = new HostThreads(factory);
+        }
+        users++;
+        return shared;
     }
 
-    /**
-     * Runs {@code handOver}, which submits work to a thread. If the process cannot create threads or allocate memory,
-     * tries again later, so that no task is lost.
-     */
-    private void handOver(Runnable handOver) {
-        try {
-            handOver.run();
-        } catch (Error e) {
-            runAfter(RETRY_NANOS, handOver);
-            LOG.warn("cannot start a thread for a lane; retrying", e);
+    private synchronized void release(HostThreads threads) {
+        if (--users == 0) {
+            shared = null;
+            threads.end();
         }
     }
 
@@ -99,19 +85,12 @@ final class SystemHost implements Host {
         }
     }
 
-    /** Waits until the condition holds. The caller holds the lock and other threads notify it. */
-    private static void await(Object lock, BooleanSupplier condition) {
-        boolean interrupted = false;
-        while (!condition.getAsBoolean()) {
-            try {
-                lock.wait();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+    /** Returns whether the thread is in {@link System#exit}. It never returns, and waits for all shutdown hooks. */
+    private static boolean isExiting(@Nullable Thread thread) {
+        return thread != null
+                && Arrays.stream(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                                && frame.getMethodName().equals("exit"));
     }
 
     /**
@@ -132,7 +111,12 @@ final class SystemHost implements Host {
         // Guarded by this.
         private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(2);
         private @Nullable Thread runner;
+        private final Set<Timer> timers = new HashSet<>(2);
         private boolean closed;
+        private boolean hasEnded;
+
+        /** Set by the first task or timer, so that a lane that is never used needs no {@link #close}. */
+        private @Nullable HostThreads threads;
 
         /** Whether a thread runs the tasks or will do so soon. */
         private boolean busy;
@@ -151,9 +135,21 @@ final class SystemHost implements Host {
                 return;
             }
             if (isLight) {
-                run(LIGHT_TASKS_MAX);
+                runOnCaller();
             } else if (!borrow()) {
                 continueInPool();
+            }
+        }
+
+        /** An interrupt of the caller must not reach the tasks, where it could close a channel. */
+        private void runOnCaller() {
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                run(LIGHT_TASKS_MAX);
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
             }
         }
 
@@ -169,26 +165,87 @@ final class SystemHost implements Host {
             if (closed) {
                 return false;
             }
+            use();
             waiting.add(task);
             boolean wasIdle = !busy;
             busy = true;
             return wasIdle;
         }
 
-        @Override
-        public void after(long delayNanos, Runnable task) {
-            runAfter(delayNanos, () -> defer(task));
+        /** The caller holds the lock. */
+        private void use() {
+            if (threads == null) {
+                threads = acquire();
+            }
+        }
+
+        private HostThreads threads() {
+            return Objects.requireNonNull(threads);
         }
 
         @Override
-        public synchronized void close() {
-            closed = true;
-            if (isBorrowed) {
-                // The borrowed thread may be the one that waits here.
-                isBorrowed = false;
-                continueInPool();
+        public synchronized void after(long delayNanos, Runnable task) {
+            if (!closed) {
+                use();
+                Timer timer = new Timer(task);
+                timers.add(timer);
+                timer.scheduled = threads().after(delayNanos, timer);
             }
-            await(this, () -> !busy || runner == Thread.currentThread());
+        }
+
+        @Override
+        public void close() {
+            close(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void close(long nanosMax) {
+            HostThreads used;
+            synchronized (this) {
+                closed = true;
+                // A timer would keep its task in memory, and with it the classes of the application.
+                timers.forEach(Timer::cancel);
+                timers.clear();
+                if (isBorrowed) {
+                    // The borrowed thread may be the one that waits here.
+                    isBorrowed = false;
+                    continueInPool();
+                }
+                awaitIdle(nanosMax);
+                endIfIdle();
+                used = threads;
+            }
+            if (used != null) {
+                used.awaitIfEnded();
+            }
+        }
+
+        /** Waits in spite of interrupts. The caller holds the lock. */
+        private void awaitIdle(long nanosMax) {
+            long start = System.nanoTime();
+            boolean isInterrupted = false;
+            while (busy && runner != Thread.currentThread()) {
+                long waited = System.nanoTime() - start;
+                if (waited >= nanosMax || (waited >= EXIT_CHECK_NANOS && isExiting(runner))) {
+                    break;
+                }
+                try {
+                    TimeUnit.NANOSECONDS.timedWait(this, Math.min(nanosMax - waited, EXIT_CHECK_NANOS));
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        /** The lane is closed, and the caller holds the lock. */
+        private void endIfIdle() {
+            if (!busy && !hasEnded && threads != null) {
+                hasEnded = true;
+                release(threads);
+            }
         }
 
         private synchronized boolean borrow() {
@@ -215,11 +272,11 @@ final class SystemHost implements Host {
         }
 
         private void continueInPool() {
-            handOver(toPool);
+            threads().handOver(toPool);
         }
 
         private void submit() {
-            pool.execute(() -> run(Integer.MAX_VALUE));
+            threads().execute(() -> run(Integer.MAX_VALUE));
         }
 
         private void run(int tasksMax) {
@@ -243,8 +300,33 @@ final class SystemHost implements Host {
             runner = busy ? Thread.currentThread() : null;
             if (closed) {
                 notifyAll();
+                endIfIdle();
             }
             return task;
+        }
+
+        /** A task that waits for its time. */
+        private final class Timer implements Runnable {
+            private final Runnable task;
+            private @Nullable Future<?> scheduled;
+
+            Timer(Runnable task) {
+                this.task = task;
+            }
+
+            @Override
+            public void run() {
+                synchronized (SharedLane.this) {
+                    timers.remove(this);
+                }
+                defer(task);
+            }
+
+            void cancel() {
+                if (scheduled != null) {
+                    scheduled.cancel(false);
+                }
+            }
         }
     }
 }

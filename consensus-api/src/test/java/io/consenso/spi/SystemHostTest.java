@@ -215,7 +215,7 @@ final class SystemHostTest {
             isClosed.set(true);
         });
         closer.start();
-        while (closer.getState() != Thread.State.WAITING && closer.isAlive()) {
+        while (closer.getState() != Thread.State.TIMED_WAITING && closer.isAlive()) {
             Thread.onSpinWait();
         }
         release.countDown();

@@ -1,0 +1,203 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spi;
+
+import io.consenso.Internal;
+import java.security.AccessController;
+import java.security.PrivilegedAction;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What application code finds on its thread: one context class loader, a clear interrupt flag, and nothing that a
+ * caller of the library has passed on. Threads serve many groups and applications in turn, so without this class the
+ * same log could give different states.
+ */
+@Internal
+public final class Surroundings {
+    private static final Surroundings LIBRARY = new Surroundings(Surroundings.class.getClassLoader());
+
+    /** From this version of Java on, threads have no access control context. */
+    private static final int WITHOUT_ACCESS_CONTROL_VERSION = 24;
+
+    private final @Nullable ClassLoader loader;
+
+    /** Application code with a result. */
+    @FunctionalInterface
+    public interface Call<T, E extends Exception> {
+        /** Runs the code. */
+        T call() throws E;
+    }
+
+    /** Application code without a result. */
+    @FunctionalInterface
+    public interface Action<E extends Exception> {
+        /** Runs the code. */
+        void run() throws E;
+    }
+
+    private Surroundings(@Nullable ClassLoader loader) {
+        this.loader = loader;
+    }
+
+    /** Returns the surroundings with the context class loader of the calling thread. */
+    public static Surroundings capture() {
+        return new Surroundings(Thread.currentThread().getContextClassLoader());
+    }
+
+    /** Returns the surroundings for threads that belong to no application. They keep no other class loader in memory. */
+    public static Surroundings library() {
+        return LIBRARY;
+    }
+
+    /**
+     * Runs one of several calls in a task that is already in its surroundings, for example the completion of a future.
+     * Afterwards, the thread is as it was before.
+     */
+    public static <E extends Exception> void isolate(Action<E> action) throws E {
+        capture().run(action);
+    }
+
+    /** Runs the code in these surroundings. Afterwards, the thread is as it was before. */
+    public <T, E extends Exception> T call(Call<T, E> code) throws E {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            setLoader(thread, loader);
+            return code.call();
+        } finally {
+            reset(thread, before, wasInterrupted);
+        }
+    }
+
+    /** Runs the code in these surroundings. Afterwards, the thread is as it was before. */
+    public <E extends Exception> void run(Action<E> code) throws E {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            setLoader(thread, loader);
+            code.run();
+        } finally {
+            reset(thread, before, wasInterrupted);
+        }
+    }
+
+    /**
+     * Runs the code like {@link #run}, but keeps an interrupt that arrives meanwhile. For threads of the application,
+     * whose interrupts must not be lost.
+     */
+    public <E extends Exception> void runKeepingInterrupt(Action<E> code) throws E {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            setLoader(thread, loader);
+            code.run();
+        } finally {
+            reset(thread, before, wasInterrupted || thread.isInterrupted());
+        }
+    }
+
+    /** Undoes what application code has left on the calling thread, which must belong to the library. */
+    public void reset() {
+        reset(Thread.currentThread(), loader, false);
+    }
+
+    private static void reset(Thread thread, @Nullable ClassLoader loader, boolean isInterrupted) {
+        setLoader(thread, loader);
+        if (isInterrupted) {
+            thread.interrupt();
+        } else {
+            Thread.interrupted();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // saves the write in nearly all calls
+    private static void setLoader(Thread thread, @Nullable ClassLoader loader) {
+        if (thread.getContextClassLoader() != loader) {
+            thread.setContextClassLoader(loader);
+        }
+    }
+
+    /** Returns a lane that runs each task in these surroundings. It must not be a light lane. */
+    public Host.Lane around(Host.Lane lane) {
+        return new Host.Lane() {
+            @Override
+            public void execute(Runnable task) {
+                lane.execute(inside(task));
+            }
+
+            @Override
+            public void defer(Runnable task) {
+                lane.defer(inside(task));
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                lane.after(delayNanos, inside(task));
+            }
+
+            @Override
+            public void close() {
+                lane.close();
+            }
+
+            @Override
+            public void close(long nanosMax) {
+                lane.close(nanosMax);
+            }
+        };
+    }
+
+    /** Allocates nothing when the task runs, because an error there would lose the task. */
+    private Runnable inside(Runnable task) {
+        Action<RuntimeException> action = task::run;
+        return () -> run(action);
+    }
+
+    /** Returns a factory of daemon threads with this name that inherit nothing from the thread that needs them. */
+    public ThreadFactory threads(String name) {
+        return task -> newThread(name, task);
+    }
+
+    /** Returns a daemon thread that inherits nothing from the calling thread. */
+    public Thread newThread(String name, Runnable task) {
+        Supplier<Thread> creation = () -> new Thread(rootGroup(), task, name, 0, false);
+        Thread thread = Runtime.version().feature() < WITHOUT_ACCESS_CONTROL_VERSION
+                ? withoutAccessControlContext(creation)
+                : creation.get();
+        thread.setDaemon(true);
+        thread.setPriority(Thread.NORM_PRIORITY);
+        thread.setContextClassLoader(loader);
+        return thread;
+    }
+
+    /**
+     * Returns what the supplier creates on a new thread. Use it for a subclass of {@link Thread} whose constructors
+     * always inherit.
+     */
+    public <T> T createApart(Supplier<T> creation) {
+        return CompletableFuture.supplyAsync(
+                        creation, task -> newThread("consenso-start", task).start())
+                .join();
+    }
+
+    /** The context would keep the class loaders of all methods on the stack in memory. */
+    @SuppressWarnings("removal") // not called in versions that may lack it
+    private static Thread withoutAccessControlContext(Supplier<Thread> creation) {
+        return AccessController.doPrivileged((PrivilegedAction<Thread>) creation::get);
+    }
+
+    /** Another group may limit the priority, handle exceptions, or be interrupted or destroyed by its application. */
+    private static ThreadGroup rootGroup() {
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        while (group.getParent() != null) {
+            group = group.getParent();
+        }
+        return group;
+    }
+}
