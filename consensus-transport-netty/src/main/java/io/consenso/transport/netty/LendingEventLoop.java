@@ -120,6 +120,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     /** Runs one task of a lane. Netty calls this method at the end of each pass. It must not throw. */
     @Override
     protected void afterRunningAllTasks() {
+        LoopThread.reset();
         if (substitute != null) {
             return;
         }
@@ -132,6 +133,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
         } catch (Throwable t) {
             // Lanes handle the exceptions of their tasks.
         }
+        LoopThread.reset();
         takeBack();
     }
 

@@ -3,6 +3,7 @@
 package io.consenso.transport.netty;
 
 import io.consenso.spi.LendingThread;
+import io.consenso.spi.Surroundings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -11,22 +12,26 @@ import org.jspecify.annotations.Nullable;
 
 /** A thread of an event loop. A {@link LendingEventLoop} lends it to lanes; other event loops do not. */
 final class LoopThread extends FastThreadLocalThread implements LendingThread {
+    private final Surroundings surroundings;
     private @Nullable EventExecutor loop;
     private @Nullable Predicate<Runnable> lender;
 
-    private LoopThread(@Nullable ThreadGroup group, Runnable task, String name) {
-        super(group, task, name);
+    private LoopThread(Runnable task, String name, Surroundings surroundings) {
+        super(task, name);
+        this.surroundings = surroundings;
     }
 
-    /** Creates threads of event loops. They are daemon threads. */
+    /** Creates daemon threads for event loops, in the {@link Surroundings} of the thread that creates the factory. */
     static final class Factory extends DefaultThreadFactory {
+        private final Surroundings surroundings = Surroundings.capture();
+
         Factory(String name) {
             super(name, true);
         }
 
         @Override
         protected Thread newThread(Runnable task, String name) {
-            return new LoopThread(threadGroup, task, name);
+            return surroundings.createApart(() -> new LoopThread(task, name, surroundings));
         }
     }
 
@@ -34,6 +39,13 @@ final class LoopThread extends FastThreadLocalThread implements LendingThread {
     void lendWith(EventExecutor lendingLoop, Predicate<Runnable> function) {
         loop = lendingLoop;
         lender = function;
+    }
+
+    /** Undoes what handlers or tasks have left on the current thread, if it is of this class. */
+    static void reset() {
+        if (Thread.currentThread() instanceof LoopThread thread) {
+            thread.surroundings.reset();
+        }
     }
 
     /** Returns whether the current thread belongs to the event loop, even if it is lent at the moment. */
