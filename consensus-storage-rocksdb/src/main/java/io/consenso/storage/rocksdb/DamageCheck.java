@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.spi.Surroundings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,8 +66,7 @@ final class DamageCheck implements Closeable {
         this.directory = directory;
         this.parts = parts;
         intervalNanos = TimeUnit.NANOSECONDS.convert(interval);
-        thread = new Thread(this::watch, threadName);
-        thread.setDaemon(true);
+        thread = Surroundings.library().newThread(threadName, this::watch);
     }
 
     void start() {

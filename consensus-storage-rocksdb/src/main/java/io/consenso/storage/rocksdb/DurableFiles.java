@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** File operations whose result survives a power failure. */
+/** File operations whose result survives a power failure. An interrupt does not disturb them. */
 @Internal
 public final class DurableFiles {
     private DurableFiles() {}
@@ -33,25 +34,26 @@ public final class DurableFiles {
         rename(temporary, file);
     }
 
-    /** Makes the content of a file durable that is open under this name. An interrupt does not disturb it. */
+    /** Makes the content of a file durable that is open under this name. */
     public static void sync(FileDescriptor descriptor, Path file) throws IOException {
         descriptor.sync();
         flushDrive(file);
     }
 
-    /**
-     * Completes a sync of this file, on a platform where that leaves the data in the cache of the drive. Uses a channel
-     * of its own, because an interrupt closes it.
-     */
+    /** Completes a sync of this file, on a platform where that leaves the data in the cache of the drive. */
     static void flushDrive(Path file) throws IOException {
-        if (!Platform.current().flushesOnlyByForce()) {
-            return;
+        if (Platform.current().flushesOnlyByForce()) {
+            sync(file, StandardOpenOption.WRITE);
         }
+    }
+
+    /** Makes a file or a directory durable. Uses a channel of its own, and another one if an interrupt closes it. */
+    static void sync(Path file, StandardOpenOption access) throws IOException {
         boolean isInterrupted = false;
         try {
             while (true) {
                 isInterrupted |= Thread.interrupted();
-                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                try (FileChannel channel = FileChannel.open(file, access)) {
                     channel.force(true);
                     return;
                 } catch (ClosedByInterruptException e) {
@@ -112,15 +114,10 @@ public final class DurableFiles {
         if (!Platform.current().syncsDirectories()) {
             return;
         }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            force(channel, directory);
-        }
-    }
-
-    private static void force(FileChannel channel, Path directory) throws IOException {
         try {
-            channel.force(true);
-        } catch (ClosedByInterruptException e) {
+            sync(directory, StandardOpenOption.READ);
+        } catch (FileSystemException e) {
+            // It cannot be opened.
             throw e;
         } catch (IOException e) {
             throw new IOException(

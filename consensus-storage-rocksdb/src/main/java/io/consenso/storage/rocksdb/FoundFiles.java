@@ -4,7 +4,6 @@ package io.consenso.storage.rocksdb;
 
 import io.consenso.storage.rocksdb.JournalScan.Stretch;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -75,8 +74,8 @@ final class FoundFiles {
     private static void syncFile(Path file) throws IOException {
         // Windows syncs only files that are open for writing.
         StandardOpenOption access = Files.isWritable(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
-        try (FileChannel channel = FileChannel.open(file, access)) {
-            channel.force(true);
+        try {
+            DurableFiles.sync(file, access);
         } catch (NoSuchFileException e) {
             LOG.debug("RocksDB has deleted {} meanwhile", file);
         }

@@ -5,7 +5,6 @@ package io.consenso.storage.rocksdb;
 import io.consenso.Internal;
 import io.consenso.spi.Storage;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -105,9 +104,7 @@ public final class GroupRemoval {
             DurableFiles.syncDirectory(target);
         } else if (!link(path, target)) {
             progress.accept("copying " + path);
-            try (FileChannel copy = FileChannel.open(Files.copy(path, target), StandardOpenOption.WRITE)) {
-                copy.force(true);
-            }
+            DurableFiles.sync(Files.copy(path, target), StandardOpenOption.WRITE);
         }
     }
 

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.spi.StorageFullException;
+import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.SpaceBudget.Use;
 import java.io.Closeable;
 import java.io.IOException;
@@ -82,8 +83,7 @@ final class Reclaimer implements Closeable {
         this.pool = pool;
         this.database = database;
         this.groups = groups;
-        thread = new Thread(this::watch, threadName);
-        thread.setDaemon(true);
+        thread = Surroundings.library().newThread(threadName, this::watch);
     }
 
     /** Starts the thread, and the checkpoints of the journal. */

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.spi.StorageFullException;
+import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.SpaceBudget.Use;
 import java.io.Closeable;
 import java.io.IOException;
@@ -94,11 +95,13 @@ final class SegmentPool implements Closeable {
             }
         }
         // The thread ends after one second without work.
-        executor = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ThreadPoolExecutor(
+                1,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Surroundings.library().threads(threadName));
         executor.allowCoreThreadTimeOut(true);
     }
 
@@ -278,7 +281,7 @@ final class SegmentPool implements Closeable {
                 return create(size);
             } catch (IOException e) {
                 if (executor.isShutdown()) {
-                    // Closing has interrupted it, and should not wait for a checkpoint.
+                    // Closing should not wait for a checkpoint.
                     throw e;
                 }
                 LOG.debug("{}: using the oldest file of the journal again", directory, e);
