@@ -7,16 +7,17 @@ import java.util.regex.Pattern;
 /**
  * The name of a replica, unique within its cluster. It is not an address.
  *
- * @param value 1 to 64 characters: letters, digits, {@code .}, {@code _} and {@code -}
+ * @param value 1 to 253 characters, like a host name: letters, digits, {@code .}, {@code _} and {@code -}. More than 64
+ *     need version 3 of the library on all members and clients of a group
  */
 public record PeerId(String value) implements Comparable<PeerId> {
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._-]{1,253}");
 
     /** Throws {@link IllegalArgumentException} if the name is not valid. */
     public PeerId {
         if (!FORM.matcher(value).matches()) {
             throw new IllegalArgumentException(
-                    "a peer id must have 1 to 64 letters, digits, '.', '_' or '-', but is '" + value + "'");
+                    "a peer id must have 1 to 253 letters, digits, '.', '_' or '-', but is " + ForeignText.quoted(value));
         }
     }
 

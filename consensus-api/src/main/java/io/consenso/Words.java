@@ -1,0 +1,60 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import static io.consenso.ForeignText.quoted;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** Reads lists and keywords in the same way for all commands. */
+@Internal
+public final class Words {
+    private static final char BYTE_ORDER_MARK = 0xFEFF;
+
+    private Words() {}
+
+    /**
+     * Returns the items between the commas, without the white space around them. Ignores a byte order mark and a final
+     * comma. A blank text has no items.
+     *
+     * @throws IllegalArgumentException if an item is empty
+     */
+    public static List<String> list(String text) {
+        String list = (text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text).strip();
+        if (list.isEmpty()) {
+            return List.of();
+        }
+        String withoutLastComma = list.endsWith(",") ? list.substring(0, list.length() - 1) : list;
+        List<String> items =
+                Arrays.stream(withoutLastComma.split(",", -1)).map(String::strip).toList();
+        if (items.contains("")) {
+            throw new IllegalArgumentException("an item is missing before a comma in " + quoted(text));
+        }
+        return items;
+    }
+
+    /**
+     * Returns the choice that the text names, in any letter case and with any white space around it.
+     *
+     * @param option begins the message of the exception
+     * @throws IllegalArgumentException if it names none. The message lists the choices
+     */
+    public static String keyword(String option, String text, List<String> choices) {
+        String word = text.strip();
+        return choices.stream().filter(word::equalsIgnoreCase).findFirst().orElseThrow(() -> {
+            int last = choices.size() - 1;
+            String others = last == 0 ? "" : String.join(", ", choices.subList(0, last)) + " or ";
+            return new IllegalArgumentException(option + " is " + others + choices.get(last) + ", not " + quoted(text));
+        });
+    }
+
+    /** Returns the text without the CR or LF that a file or a script has left at its end. */
+    public static String withoutLineEnd(String text) {
+        int end = text.length();
+        while (end > 0 && (text.charAt(end - 1) == '\r' || text.charAt(end - 1) == '\n')) {
+            end--;
+        }
+        return text.substring(0, end);
+    }
+}
