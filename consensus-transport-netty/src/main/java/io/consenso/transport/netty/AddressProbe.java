@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -42,7 +43,7 @@ record AddressProbe(Resolver resolver, Executor threads, InetSocketAddress own) 
                 address, CompletableFuture.supplyAsync(() -> anyAccepts(address, connectMillis), threads)));
         List<InetSocketAddress> answering = new ArrayList<>();
         for (var attempt : attempts.entrySet()) {
-            if (await(attempt.getValue(), deadline, AddressText.format(attempt.getKey()))) {
+            if (await(attempt.getValue(), deadline, Addresses.format(attempt.getKey()))) {
                 answering.add(attempt.getKey());
             }
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -114,7 +115,7 @@ final class Dialer {
     /** Records that the handshake of the current attempt has succeeded. Returns the address. Event loop. */
     String onAccepted() {
         hasBeenUp = true;
-        return AddressText.format(address);
+        return Addresses.format(address);
     }
 
     private void check() {

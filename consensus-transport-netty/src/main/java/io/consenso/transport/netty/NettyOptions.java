@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
 public final class NettyOptions {
@@ -69,16 +72,38 @@ public final class NettyOptions {
     }
 
     /**
+     * Returns a builder as {@link #builder(PeerId, Map)} does.
+     *
+     * @param peers a list such as {@code a=one:7000, b=two:7000}; see {@link Addresses}
+     * @throws IllegalArgumentException if the list is invalid, or if it has no address for {@code self}
+     */
+    public static Builder builder(PeerId self, String peers) {
+        return builder(self, Addresses.parsePeers(peers));
+    }
+
+    /**
      * Returns a builder for the transport of a remote client, which does not listen.
      *
-     * @param addresses at least one member, as {@code host:port}
+     * @param addresses a list such as {@code one:7000, two:7000}; see {@link Addresses}
+     * @throws IllegalArgumentException if the list is empty or invalid
+     */
+    public static Builder client(String addresses) {
+        return client(List.of(addresses));
+    }
+
+    /**
+     * Returns a builder for the transport of a remote client, which does not listen.
+     *
+     * @param addresses at least one member, as {@code host:port}. An element may also be a list of them
      * @throws IllegalArgumentException if there is no address, or if one is invalid
      */
     public static Builder client(List<String> addresses) {
         Builder.require(!addresses.isEmpty(), "a client needs the address of at least one member");
         PeerId self = PeerId.of("client");
         Map<PeerId, InetSocketAddress> peers = new HashMap<>(Map.of(self, new InetSocketAddress(0)));
-        addresses.forEach(address -> peers.put(PeerId.of("address." + peers.size()), AddressText.parse(address)));
+        addresses.stream()
+                .flatMap(text -> Addresses.parseList(text).stream())
+                .forEach(address -> peers.put(PeerId.of("address." + peers.size()), address));
         Builder builder = builder(self, peers);
         builder.isClient = true;
         return builder.polling(Duration.ZERO);
@@ -147,6 +172,10 @@ public final class NettyOptions {
 
     public Optional<TlsOptions> tls() {
         return set.tls;
+    }
+
+    public Optional<Supplier<char[]>> tlsPassword() {
+        return set.tlsPassword;
     }
 
     public Optional<Resolver> resolver() {
@@ -224,6 +253,7 @@ public final class NettyOptions {
         private Duration polling = Duration.ofNanos(200_000);
         private boolean isClient;
         private Optional<TlsOptions> tls = Optional.empty();
+        private Optional<Supplier<char[]>> tlsPassword = Optional.empty();
         private Optional<Resolver> resolver = Optional.empty();
 
         private Builder(PeerId self, Map<PeerId, InetSocketAddress> peers) {
@@ -251,6 +281,11 @@ public final class NettyOptions {
         public Builder listen(InetSocketAddress address) {
             listen = address;
             return this;
+        }
+
+        /** Sets that address as {@code host:port}. Throws {@link IllegalArgumentException} if it is invalid. */
+        public Builder listen(String address) {
+            return listen(Addresses.parse(address));
         }
 
         /**
@@ -317,6 +352,16 @@ public final class NettyOptions {
         }
 
         /**
+         * Sets the password of the key stores among the files of {@link #tls}. The supplier is called whenever a store
+         * is opened, also after it was replaced. Default: none, which selects the file {@code tls.password} beside the
+         * store.
+         */
+        public Builder tlsPassword(Supplier<char[]> password) {
+            tlsPassword = Optional.of(password);
+            return this;
+        }
+
+        /**
          * Sets what resolves the addresses of the peers, for example with a service registry. It does not resolve the
          * address of {@link #listen}. Default: none, which selects {@link Resolver#SYSTEM}.
          */
@@ -346,7 +391,7 @@ public final class NettyOptions {
         public NettyOptions build() {
             require(
                     !cluster.isEmpty() && cluster.length() <= 256,
-                    "a cluster id has 1 to 256 characters: '" + cluster + "'");
+                    "a cluster id has 1 to 256 characters: " + ForeignText.quoted(cluster));
             require(frameBytesMax >= 1 && frameBytesMax <= 1024 * MIB, "frameBytesMax is 1 to 1 GiB: " + frameBytesMax);
             require(
                     outboundBytesMax

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ final class Route {
     /** Returns the address at which the peer was last found, if that is one of these. Otherwise returns the main one. */
     synchronized String address() {
         String last = link.lastAddress();
-        return dialers.containsKey(last) ? last : AddressText.format(address);
+        return dialers.containsKey(last) ? last : Addresses.format(address);
     }
 
     /** Returns the main address and the alternatives. */
@@ -55,8 +56,8 @@ final class Route {
 
     private void updateDialers() {
         Map<String, InetSocketAddress> wanted = new HashMap<>();
-        alternatives.forEach(each -> wanted.put(AddressText.format(each), each));
-        wanted.put(AddressText.format(address), address);
+        alternatives.forEach(each -> wanted.put(Addresses.format(each), each));
+        wanted.put(Addresses.format(address), address);
         for (String text : List.copyOf(dialers.keySet())) {
             if (!wanted.containsKey(text)) {
                 Objects.requireNonNull(dialers.remove(text)).stop();
