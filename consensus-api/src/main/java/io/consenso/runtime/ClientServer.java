@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
@@ -229,7 +230,7 @@ final class ClientServer implements Transport.Receiver {
                 default -> administer(client, request);
             };
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(String.valueOf(e.getMessage())));
+            return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));
         }
     }
 
@@ -324,7 +325,7 @@ final class ClientServer implements Transport.Receiver {
     private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        String message = cause instanceof ConsensusException ? String.valueOf(cause.getMessage()) : cause.toString();
+        String message = cause instanceof ConsensusException ? String.valueOf(cause.getMessage()) : ForeignText.line(cause.toString());
         return ClientReply.newBuilder()
                 .setFailure(
                         ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));

@@ -181,7 +181,8 @@ public final class Node implements AutoCloseable {
     /**
      * Closes all replicas, then the transport and the storage. Calling it again has no effect. If another thread is
      * starting or closing a replica, this method does not wait for it, because that thread may wait for a callback that
-     * closes the node. Then that thread closes the transport and the storage.
+     * closes the node. Then that thread closes the transport and the storage. Waits as {@link Replica#close} does, and
+     * at most five seconds for the listeners of all groups together.
      */
     @Override
     public void close() throws IOException {
@@ -196,7 +197,8 @@ public final class Node implements AutoCloseable {
         // All groups change their leaders at the same time.
         started.forEach(replica -> replica.ifPresent(Replica::resign));
         long until = host.nanoTime() + Replica.HAND_OVER_NANOS_MAX;
-        started.forEach(replica -> replica.ifPresent(open -> open.close(until)));
+        CloseWait wait = new CloseWait(host);
+        started.forEach(replica -> replica.ifPresent(open -> open.close(until, wait)));
         synchronized (this) {
             replicasClosed = true;
             if (!groups.isEmpty()) {

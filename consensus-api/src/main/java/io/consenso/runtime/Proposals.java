@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.runtime.LocalRequests.Wake;
+import io.consenso.spi.Surroundings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,9 @@ final class Proposals {
 
         private void complete() {
             for (int i = 0; i < commands.size(); i++) {
-                replies.get(i).complete(commands.get(i).future);
+                Reply reply = replies.get(i);
+                CompletableFuture<Bytes> future = commands.get(i).future;
+                Surroundings.isolate(() -> reply.complete(future));
             }
         }
     }

@@ -5,6 +5,7 @@ package io.consenso.runtime;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
@@ -126,7 +127,7 @@ public final class Replica implements AutoCloseable {
         state.requireCommands(isWitness);
         parts.identity().learn(state.groupId());
         VersionAgreement.requireSupported(state.version(), parts.version());
-        state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), made));
+        state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), ForeignText.line(made)));
         LogTail tail = new LogTail(
                 stored,
                 options.cacheBytes(),
@@ -476,16 +477,20 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Stops this replica, and returns when none of its code runs any more. A leader first hands over to another voter,
-     * which takes a few round trips, and at most two seconds if no voter takes over. Unanswered commands fail with
-     * {@code OutcomeUnknown} if they were sent, and with {@code Halted} if not. Calling it again has no effect.
+     * Stops this replica. A leader first hands over to another voter, which takes a few round trips, and at most two
+     * seconds if no voter takes over. Unanswered commands fail with {@code OutcomeUnknown} if they were sent, and with
+     * {@code Halted} if not. Calling it again has no effect.
+     *
+     * <p>Waits for the state machine, for callbacks of successful futures and for a snapshot that is being written.
+     * Waits at most five seconds for listeners and other callbacks, and never for code that has called {@code
+     * System.exit}. An interrupt does not end the wait, and stays set.
      */
     @Override
     public void close() {
-        close(parts.host().nanoTime() + HAND_OVER_NANOS_MAX);
+        close(parts.host().nanoTime() + HAND_OVER_NANOS_MAX, new CloseWait(parts.host()));
     }
 
-    void close(long handOverUntilNanos) {
+    void close(long handOverUntilNanos, CloseWait wait) {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
@@ -496,7 +501,7 @@ public final class Replica implements AutoCloseable {
         apply.close();
         snapshots.close();
         parts.node().log().awaitWritten();
-        parts.callbacks().close();
+        parts.callbacks().close(wait);
         parts.host().closed();
         parts.node().release(parts.group());
     }

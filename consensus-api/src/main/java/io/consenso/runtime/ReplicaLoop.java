@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -350,7 +351,11 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     /** Counts an invalid frame. Any thread. */
     void droppedInvalid(PeerId from, Exception reason) {
         if (framesDropped.incrementAndGet() == 1) {
-            LOG.warn("{}: dropped an invalid frame from {}; further ones are only counted", parts.name(), from, reason);
+            LOG.warn(
+                    "{}: dropped an invalid frame from {}; further ones are only counted: {}",
+                    parts.name(),
+                    from,
+                    ForeignText.reason(reason));
         }
     }
 

@@ -202,8 +202,11 @@ public final class ReplicaOptions {
         return toBuilder().cacheBytes(bytes).build();
     }
 
-    /** Collects settings. Each one that is not set keeps its default. */
+    /** Collects settings. Each one that is not set keeps its default. A duration above 100 years counts as 100 years. */
     public static final class Builder implements Cloneable {
+        /** Can be added to the time of a clock, in nanoseconds. */
+        private static final Duration LONGEST = Duration.ofDays(36_500);
+
         private int commandBytesMax = 4 << 20;
         private int batchBytesMax = 1 << 20;
         private int pendingCommandsMax = 65_536;
@@ -268,13 +271,13 @@ public final class ReplicaOptions {
 
         /** Sets the deadline of commands and queries. Default: 10 s. */
         public Builder requestTimeout(Duration timeout) {
-            requestTimeout = timeout;
+            requestTimeout = bounded(timeout);
             return this;
         }
 
         /** Sets how long a session may send no command before it expires, in log time. Default: 1 h. */
         public Builder sessionTtl(Duration ttl) {
-            sessionTtl = ttl;
+            sessionTtl = bounded(ttl);
             return this;
         }
 
@@ -285,7 +288,7 @@ public final class ReplicaOptions {
         public Builder snapshotEvery(long entries, long bytes, Duration interval) {
             snapshotEntries = entries;
             snapshotBytes = bytes;
-            snapshotInterval = interval;
+            snapshotInterval = bounded(interval);
             return this;
         }
 
@@ -393,7 +396,7 @@ public final class ReplicaOptions {
          * 15 s.
          */
         public Builder sleepAfter(Duration idle) {
-            sleepAfter = idle;
+            sleepAfter = bounded(idle);
             return this;
         }
 
@@ -444,6 +447,13 @@ public final class ReplicaOptions {
             requirePositive("sleepAfter", sleepAfter.toNanos());
             requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
             return new ReplicaOptions(copy());
+        }
+
+        private static Duration bounded(Duration duration) {
+            if (duration.compareTo(LONGEST.negated()) < 0) {
+                return LONGEST.negated();
+            }
+            return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
         }
 
         private static void requirePositive(String name, long value) {
