@@ -114,6 +114,11 @@ final class SnapshotTransfer {
         }
     }
 
+    /** Runs the task after the chunks that have arrived so far are handled. Any thread. */
+    void afterChunks(Runnable task) {
+        lane.execute(task);
+    }
+
     /**
      * Reports that the state machine has restored the last fetched snapshot. Only now may another one replace it. Loop
      * lane.
