@@ -147,6 +147,11 @@ final class Applier {
         return identity;
     }
 
+    /** Returns the number of sessions at the applied position. Any thread. */
+    int sessionCount() {
+        return sessions.count();
+    }
+
     private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
         // The id of a new group does not outdate an update that its primary has already computed.
         if (!onlyNamesTheGroup(batch)) {
@@ -174,7 +179,7 @@ final class Applier {
             sessions.skipIdsOfEarlierHistories(timeMillis);
             try {
                 machine.historyBegan(timeMillis);
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 LOG.warn("{}: the state machine's historyBegan() threw at entry {}", parts.name(), atIndex, e);
             }
         }
@@ -200,7 +205,7 @@ final class Applier {
                     atIndex);
             try {
                 machine.versionRaised(version.application());
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 LOG.warn("{}: the state machine's versionRaised() threw at entry {}", parts.name(), atIndex, e);
             }
         }
@@ -263,7 +268,7 @@ final class Applier {
     private Reply apply(Command command, Bytes companion) {
         try {
             return Reply.of(Objects.requireNonNull(replication.apply(command, companion), "the reply is null"));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             if (!hasRejected) {
                 hasRejected = true;
                 LOG.warn(
@@ -281,7 +286,7 @@ final class Applier {
         changedAt = entry.index();
         try {
             machine.sessionExpired(session, sessions.timeMillis());
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", parts.name(), entry.index(), e);
         }
     }

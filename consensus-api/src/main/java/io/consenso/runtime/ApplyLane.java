@@ -155,6 +155,11 @@ final class ApplyLane {
         return applier.identity();
     }
 
+    /** Returns the number of sessions at the applied position. Any thread. */
+    int sessionCount() {
+        return applier.sessionCount();
+    }
+
     /** Returns how long it took to apply each entry. Any thread. */
     Status.Latency latency() {
         return latency.latency();
@@ -199,9 +204,10 @@ final class ApplyLane {
     /** Removes queries whose deadline passed while they waited for their index. Any thread. */
     void dropLate(long nowNanos) {
         lane.execute(() -> granted.removeIf(waiting -> {
-            boolean isOver = waiting.queries().stream().allMatch(read -> read.isLate(nowNanos));
+            boolean isOver = waiting.queries().stream()
+                    .allMatch(read -> read.isLate(nowNanos) || read.future().isDone());
             if (isOver) {
-                reads.leave(waiting.queries().size());
+                waiting.queries().forEach(reads::leave);
             }
             return isOver;
         }));
@@ -232,7 +238,7 @@ final class ApplyLane {
      */
     private void handOver(Runnable task) {
         handedOver.add(task);
-        submit(this::runHandedOver);
+        submit(this::runHandedOver, false);
         if (closed) {
             runAfterClose();
         }
@@ -354,12 +360,12 @@ final class ApplyLane {
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            submit(this::applyCommitted);
+            submit(this::applyCommitted, !tail.isInMemory(applied.index() + 1));
         }
     }
 
     /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
-    private void submit(Runnable task) {
+    private void submit(Runnable task, boolean readsDisk) {
         Runnable timed = () -> {
             long start = host.nanoTime();
             busySinceNanos = start;
@@ -367,7 +373,7 @@ final class ApplyLane {
             busySinceNanos = Long.MAX_VALUE;
             isQuick = host.nanoTime() - start < QUICK_NANOS;
         };
-        if (isQuick) {
+        if (isQuick && !readsDisk) {
             lane.execute(timed);
         } else {
             lane.defer(timed);
@@ -466,7 +472,7 @@ final class ApplyLane {
             refuse(read);
             return;
         }
-        reads.leave(1);
+        reads.leave(read);
         if (read.future().isDone()) {
             return;
         }
@@ -481,7 +487,7 @@ final class ApplyLane {
     }
 
     private void refuse(Reads.Read read) {
-        reads.leave(1);
+        reads.leave(read);
         callbacks.fail(read.future(), Replica.closedFault());
     }
 

@@ -52,7 +52,7 @@ final class Decisions {
             Bytes decision;
             try {
                 decision = decide(command);
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 decision = Reply.describe(e);
                 rejections.add(pieces.size() / 2);
             }

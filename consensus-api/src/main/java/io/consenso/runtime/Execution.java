@@ -157,7 +157,7 @@ final class Execution {
         Outcomes outcomes;
         try {
             outcomes = new Outcomes(fitting(executed(requests)), false);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             outcomes = requests.size() == 1
                     ? new Outcomes(List.of(Executed.unchanged(Reply.describe(e))), true)
                     : outcomes(requests.subList(0, 1));

@@ -21,13 +21,16 @@ record Reply(Bytes bytes, boolean isRejection) {
         return new Reply(description, true);
     }
 
-    static Reply rejection(RuntimeException thrown) {
+    static Reply rejection(Exception thrown) {
         return rejection(describe(thrown));
     }
 
     /** Returns the description of an exception that is stored in entries and snapshots. */
-    static Bytes describe(RuntimeException thrown) {
-        return Bytes.ofUtf8(String.valueOf(Rejected.by(thrown).getMessage()));
+    static Bytes describe(Exception thrown) {
+        RuntimeException unchecked = thrown instanceof RuntimeException same
+                ? same
+                : new Rejected(thrown.getClass().getName() + ": " + thrown.getMessage());
+        return Bytes.ofUtf8(String.valueOf(Rejected.by(unchecked).getMessage()));
     }
 
     void complete(CompletableFuture<Bytes> future) {

@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -45,7 +45,7 @@ final class Sessions {
     private static final int REPLY_OVERHEAD_BYTES = 32;
 
     private final Map<Long, Session> byId = new TreeMap<>();
-    private final Map<Nonce, Session> byNonce = new HashMap<>();
+    private final Map<Nonce, Session> byNonce = new ConcurrentHashMap<>();
     private long next = 1;
     private long timeMillis;
     private long nextChangeMillis = Long.MAX_VALUE;
@@ -205,6 +205,11 @@ final class Sessions {
     /** Continues with ids that no earlier history has reached, unless it opened a session in each microsecond. */
     void skipIdsOfEarlierHistories(long wallMillis) {
         next = Math.max(next, TimeUnit.MILLISECONDS.toMicros(wallMillis));
+    }
+
+    /** Returns the number of sessions. Any thread. */
+    int count() {
+        return byNonce.size();
     }
 
     /** Returns the log time in milliseconds. */
