@@ -292,7 +292,8 @@ final class Node {
     Log.Batch drainWrite() {
         Optional<Bytes> state = Optional.empty();
         if (promiseChanged || isWatermarkDue || (records.isChanged() && hardState.watermark() < chosen)) {
-            hardState = new HardState(promised(), chosen, hardState.incarnation());
+            // After a start with a damaged record, the stored watermark can be above the slots that are chosen here.
+            hardState = new HardState(promised(), Math.max(chosen, hardState.watermark()), hardState.incarnation());
             state = Optional.of(hardState.encode());
             promiseChanged = false;
             isWatermarkDue = false;
@@ -301,7 +302,7 @@ final class Node {
         if (!batch.isEmpty()) {
             lastBatch++;
             if (state.isPresent() && nextDurableChosenBatch <= durableBatch) {
-                nextDurableChosen = hardState.watermark();
+                nextDurableChosen = chosen;
                 nextDurableChosenBatch = lastBatch;
             }
         } else if (durableBatch == lastBatch) {

@@ -95,7 +95,9 @@ record AcceptorInvariants(Violations violations, SlotLedger ledger) {
     /** The log view must contain this write and all earlier ones. */
     void checkWatermark(PaxosReplica replica, Ready<Message> ready, LogView log) {
         long watermark = replica.written.watermark();
-        if (ready.persist().hardState().isEmpty()) {
+        boolean isKeptOverDamage = watermark == replica.watermarkAtStart
+                && watermark > ready.progress().commitIndex();
+        if (ready.persist().hardState().isEmpty() || isKeptOverDamage) {
             return;
         }
         violations.check(

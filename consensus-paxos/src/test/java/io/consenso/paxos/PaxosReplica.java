@@ -40,6 +40,9 @@ final class PaxosReplica {
 
     long watermarkChecked;
 
+    /** The stored watermark with which the engine started. It was checked when it was written. */
+    long watermarkAtStart;
+
     /** By ballot. Candidacies below the promised ballot are removed. */
     final NavigableMap<Long, Candidacy> candidacies = new TreeMap<>();
 
@@ -76,6 +79,7 @@ final class PaxosReplica {
         snapshot = begin.snapshot().map(SnapshotMeta::index).orElse(0L);
         floor = begin.log().floor().index();
         written = decode(begin.hardState());
+        watermarkAtStart = written.watermark();
         onDisk = decode(disk.hardState());
         read(begin.log(), records);
         read(disk, recordsOnDisk);

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.LogPosition;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
@@ -48,6 +51,31 @@ class RecordsTest {
         assertThat(records.ballotAt(8)).isEqualTo(Ballot.ZERO);
         assertThat(records.at(4)).contains(entry(4, HIGH, "D"));
         assertThat(records.at(3)).isEmpty();
+    }
+
+    @Test
+    void aDamagedRecordDoesNotLowerTheStoredWatermark() {
+        records(entry(1, LOW, "a"), entry(2, LOW, "b"), entry(3, LOW, "c"));
+        log.damage(2);
+        PeerId self = PeerId.of("a");
+        Node node = Recovery.recover(
+                new EngineFactory.Boot(
+                        self,
+                        Membership.of(List.of(self, PeerId.of("b"), PeerId.of("c"))),
+                        Optional.empty(),
+                        Optional.of(new HardState(LOW, 3, 0).encode()),
+                        log,
+                        new Random(1),
+                        0),
+                PaxosOptions.defaults());
+
+        node.promise(HIGH);
+        Log.Batch write = node.drainWrite();
+        node.persisted(node.lastBatch());
+
+        assertThat(write.hardState().map(HardState::decode)).contains(new HardState(HIGH, 3, 0));
+        assertThat(node.chosen()).isEqualTo(1);
+        assertThat(node.durableChosen()).isEqualTo(1);
     }
 
     @Test

@@ -474,8 +474,15 @@ final class PaxosMutants {
                         "watermark-ahead-of-what-is-chosen",
                         "The stored watermark covers only chosen slots.",
                         "Node",
-                        "hardState = new HardState(promised(), chosen, hardState.incarnation());",
-                        "hardState = new HardState(promised(), records.last(), hardState.incarnation());"),
+                        "Math.max(chosen, hardState.watermark())",
+                        "Math.max(records.last(), hardState.watermark())"),
+                mutant(
+                        "watermark-lowered-by-damage",
+                        "The stored watermark never decreases.",
+                        "Node",
+                        "Math.max(chosen, hardState.watermark())",
+                        "chosen",
+                        "RecordsTest#aDamagedRecordDoesNotLowerTheStoredWatermark"),
                 mutant(
                         "watermark-trusted-over-a-hole",
                         "The stored watermark counts only up to the first missing record.",
