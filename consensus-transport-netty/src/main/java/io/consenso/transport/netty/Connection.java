@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import io.consenso.Bytes;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** An established connection, after the handshake. It is the last handler of its pipeline. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which channelInactive handles
@@ -29,6 +30,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final SendQueue outbox;
     private final Heartbeat heartbeat;
+    private final FrameReader.Gate gate;
+
+    /** Null unless the other side is a client. */
+    private final @Nullable ClientFlow flow;
+
     private boolean isExplained;
     private int framesInPass;
 
@@ -42,8 +48,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.instance = instance;
         this.isDialed = isDialed;
         this.channel = channel;
-        outbox = new SendQueue(channel, endpoint.options(), endpoint.counters());
-        heartbeat = new Heartbeat(channel, outbox, endpoint.options().idleTimeout(), this::onSilence);
+        boolean isWithClient = link.kind() != Link.Kind.MEMBER;
+        SendQuota quota = new SendQuota(endpoint.memory(), isWithClient);
+        outbox = new SendQueue(channel, endpoint.options(), endpoint.counters(), quota);
+        if (isWithClient) {
+            flow = new ClientFlow(endpoint, channel, outbox, quota);
+            gate = flow.gate();
+            endpoint.connections().tryAddClient(channel);
+        } else {
+            flow = null;
+            gate = new MemberGate(endpoint.memory());
+            endpoint.connections().addMember(channel);
+        }
+        FrameReader reader = channel.pipeline().get(FrameReader.class);
+        if (reader != null) {
+            reader.setGate(gate);
+        }
+        heartbeat = new Heartbeat(channel, outbox, endpoint.options().idleTimeout(), this::onTick, this::onSilence);
     }
 
     long instance() {
@@ -72,9 +93,35 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return channel.remoteAddress();
     }
 
+    /** Queues a frame, or drops it. Any thread. */
+    void send(String group, Frame frame) {
+        boolean isQueued = false;
+        try {
+            isQueued = outbox.send(endpoint.receivers().header(group), frame);
+        } finally {
+            if (!isQueued && isLossless() && !outbox.isEnding()) {
+                outbox.end();
+                warnOfClient("a frame of " + frame.length() + " bytes does not fit into its send queue");
+            }
+        }
+        if (!isQueued) {
+            endpoint.counters().dropped();
+        }
+    }
+
+    /** A client repeats its requests only on a new connection. So a lost frame must end this one, on either side. */
+    private boolean isLossless() {
+        return flow != null || endpoint.options().isClient();
+    }
+
     /** Any thread. */
-    void send(Bytes header, Frame frame) {
-        outbox.send(header, frame);
+    boolean hasRoom(long frameBytes) {
+        return outbox.hasRoom(frameBytes);
+    }
+
+    /** Closes the connection when the queued frames are written. Any thread. */
+    void closeAfterQueued() {
+        outbox.end();
     }
 
     /** Any thread. */
@@ -109,19 +156,39 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedFrameException {
-        if (++framesInPass == FRAMES_PER_PASS) {
+        if (flow == null && ++framesInPass == FRAMES_PER_PASS) {
             channel.config().setAutoRead(false);
         }
         byte[] body = (byte[]) message;
         ReceivedFrame frame = ReceivedFrame.parse(body);
         if (frame.group().isPresent()) {
             endpoint.counters().received(WireFormat.PREFIX_BYTES + body.length);
-            if (!link.deliver(this, frame.group().get(), frame.payload())) {
-                endpoint.counters().dropped();
-            }
-        } else if (frame.isPing()) {
-            channel.writeAndFlush(WireFormat.heartbeat(channel.alloc()), channel.voidPromise());
         }
+        if (flow == null) {
+            offer(frame);
+        } else {
+            flow.gate().deliver(() -> offer(frame));
+        }
+    }
+
+    /** Returns false if the frame must be offered again. */
+    private boolean offer(ReceivedFrame frame) {
+        if (frame.group().isEmpty()) {
+            if (frame.isPing()) {
+                outbox.sendHeartbeat();
+            }
+            return true;
+        }
+        // The answer to a request would be dropped.
+        Receivers.Delivery delivery = flow != null && outbox.isEnding()
+                ? Receivers.Delivery.DROPPED
+                : link.deliver(this, frame.group().get(), frame.payload());
+        if (delivery == Receivers.Delivery.DROPPED) {
+            endpoint.counters().dropped();
+        } else if (delivery == Receivers.Delivery.FAILED && isLossless()) {
+            outbox.end();
+        }
+        return delivery != Receivers.Delivery.POSTPONED;
     }
 
     @Override
@@ -150,6 +217,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } finally {
             endpoint.clients().remove(link.peer(), link);
             outbox.close();
+            gate.close();
             heartbeat.stop();
         }
     }
@@ -158,12 +226,33 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof MalformedFrameException) {
             endpoint.counters().bad();
-            end("bad frame from " + link.peer(), RateLimitedLog.reason(cause));
+            end("bad frame from " + (flow == null ? link.peer() : "a client"), RateLimitedLog.reason(cause));
         } else if (cause instanceof IOException) {
             channel.close();
         } else {
             end("error with " + link.peer(), cause.toString());
         }
+    }
+
+    private void onTick() {
+        if (flow == null) {
+            return;
+        }
+        if (flow.gate().isPaused()) {
+            // Its heartbeats wait in the socket.
+            heartbeat.onData();
+        }
+        flow.tick().ifPresent(reason -> {
+            warnOfClient(reason);
+            // Lets the kernel drop the unsent bytes, too.
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            ConnectionLimit.closeAtOnce(channel);
+        });
+    }
+
+    /** All clients share one topic, so that they cannot fill the log. */
+    private void warnOfClient(String reason) {
+        endpoint.log().warn("slow client", "closing the connection to " + link.peer() + " at " + address() + ": " + reason);
     }
 
     private void onSilence() {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
@@ -33,7 +35,28 @@ final class ConnectionInitializer extends ChannelInitializer<SocketChannel> {
         FrameReader reader = new FrameReader();
         channel.pipeline().addLast(reader, new HandshakeHandler(endpoint, reader, dialer));
         endpoint.tls().ifPresent(tls -> tls.secure(channel, dialer != null));
+        if (dialer != null) {
+            endpoint.connections().addMember(channel);
+        } else {
+            channel.config().setRecvByteBufAllocator(new ReadSize(reader::readBytesMax));
+            if (endpoint.tls().isPresent()) {
+                channel.pipeline().addFirst(new FirstBytes());
+            }
+            endpoint.connections().onAccept(channel, channel.parent());
+        }
         // Must be the last step: the group closes the channel at once if the transport is closing.
         endpoint.channels().add(channel);
+    }
+
+    /** Reports that a handshake of TLS has begun. Without TLS, the first message already says who the caller is. */
+    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ctx.fireChannelRead(message);
+            if (!ctx.isRemoved()) {
+                endpoint.connections().onProgress(ctx.channel());
+                ctx.pipeline().remove(this);
+            }
+        }
     }
 }

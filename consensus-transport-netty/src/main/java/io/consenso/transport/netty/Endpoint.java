@@ -3,8 +3,11 @@
 package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.NodeOptions;
+import io.consenso.spi.MemoryBudget;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -19,6 +22,7 @@ import java.util.concurrent.ConcurrentMap;
  * @param links the links to all peers that have an address or have connected
  * @param clients the links to the clients that are connected now
  * @param channels every open socket, including the listening socket
+ * @param turns the time for clients on each event loop
  */
 record Endpoint(
         NettyOptions options,
@@ -29,7 +33,10 @@ record Endpoint(
         Receivers receivers,
         Counters counters,
         RateLimitedLog log,
-        ChannelGroup channels) {
+        ChannelGroup channels,
+        Memory memory,
+        ConnectionLimit connections,
+        ConcurrentMap<EventExecutor, Turns> turns) {
     static Endpoint of(NettyOptions options) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
         Optional<Tls> tls = options.tls().isPresent() ? Optional.of(new Tls(options, log)) : Optional.empty();
@@ -37,6 +44,9 @@ record Endpoint(
         // With "true", a closed group also closes every channel that is added later.
         ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
         long instance = new SecureRandom().nextLong();
+        // Clients may connect while the node still opens its storage. A client has no node, and limits its requests itself.
+        NodeOptions defaults = NodeOptions.defaults();
+        Memory memory = new Memory(MemoryBudget.of(options.isClient() ? Long.MAX_VALUE : defaults.memoryBytesMax()));
         Endpoint endpoint = new Endpoint(
                 options,
                 instance,
@@ -46,7 +56,10 @@ record Endpoint(
                 receivers,
                 new Counters(),
                 log,
-                channels);
+                channels,
+                memory,
+                new ConnectionLimit(defaults.connectionsMax(), memory),
+                new ConcurrentHashMap<>());
         options.peers().keySet().stream()
                 .filter(peer -> !peer.equals(options.self()))
                 .forEach(endpoint::link);

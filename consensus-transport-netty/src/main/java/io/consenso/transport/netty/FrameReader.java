@@ -4,67 +4,160 @@ package io.consenso.transport.netty;
 
 import io.consenso.spi.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the received bytes into records and passes on the body of each record, in its own heap array, if the checksum
- * is right. ReceivedFrame bytes are copied once, directly into that array. There is no intermediate buffer that grows
- * until a record is complete.
+ * is right. The array grows in a few large steps as bytes arrive, so an announced length allocates nothing.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // if a channel cannot be closed, the next read tries again
 final class FrameReader extends ChannelInboundHandlerAdapter {
     private static final short TLS_HANDSHAKE = 0x1603;
+    private static final byte[] EMPTY = new byte[0];
+
+    /** At most the inverse share of a body is copied twice. */
+    private static final int GROWTH = 16;
+
+    /** Netty ignores a pause when the other side has closed the connection, and reads all that is left. */
+    private static final int UNREAD_BYTES_MAX = 256 << 10;
 
     private final byte[] prefix = new byte[WireFormat.PREFIX_BYTES];
     private final ByteBuffer prefixView = ByteBuffer.wrap(prefix);
     private int prefixFilled;
-    private byte @Nullable [] body;
+    private State state = State.MAGIC;
+    private int length;
+    private byte[] body = EMPTY;
     private int bodyFilled;
-    private boolean isMagicRead;
-    private boolean isOver;
     private int bodyBytesMax = WireFormat.HANDSHAKE_BYTES_MAX;
+    private Gate gate = (announced, arrived) -> true;
+
+    /** The bytes that wait for the gate. They are on the heap and need no release. */
+    private @Nullable ByteBuf unread;
+
+    private enum State {
+        MAGIC,
+        PREFIX,
+        GATE,
+        BODY,
+        OVER
+    }
+
+    /** Decides when a body is read, and counts its memory. */
+    interface Gate {
+        /**
+         * Returns whether the next body may be read now. If not, it is asked again when more bytes arrive or at {@link
+         * #resume}, and must limit how many arrive meanwhile.
+         *
+         * @param arrived how many bytes have arrived after the prefix
+         */
+        boolean admits(int length, int arrived);
+
+        /** Called when an incomplete body has grown. */
+        default void onPart(int filled, int capacity) {}
+
+        /** Called when the body has been passed on. */
+        default void onComplete() {}
+
+        /** Returns how many bytes the next read from the socket may take. */
+        default int readBytesMax() {
+            return Integer.MAX_VALUE;
+        }
+
+        /** Called when the connection has ended. */
+        default void close() {}
+    }
 
     /** Sets the maximum length of a body, in bytes, from the next record on. */
     void allow(int bytesMax) {
         bodyBytesMax = bytesMax;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedFrameException {
-        ByteBuf in = (ByteBuf) message;
+    /** Sets the gate, from the next record on. */
+    void setGate(Gate next) {
+        gate = next;
+    }
+
+    int readBytesMax() {
+        return gate.readBytesMax();
+    }
+
+    /** Asks the gate again, and continues with the bytes that wait. Must run on the event loop. */
+    void resume(ChannelHandlerContext ctx) {
         try {
-            if (isOver) {
-                // An earlier attempt to close the channel failed.
-                ctx.close();
-            }
-            while (!isOver && ctx.channel().isOpen() && in.isReadable()) {
-                read(ctx, in);
-            }
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
         } catch (Throwable t) {
-            // The rest of the buffer is lost, so the start of the next frame is unknown.
-            isOver = true;
-            throw t;
-        } finally {
-            in.release();
+            ctx.fireExceptionCaught(t);
         }
     }
 
-    private void read(ChannelHandlerContext ctx, ByteBuf in) throws MalformedFrameException {
-        if (!isMagicRead) {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedFrameException {
+        ByteBuf received = (ByteBuf) message;
+        try {
+            if (state == State.OVER) {
+                // An earlier attempt to close the channel failed.
+                ctx.close();
+                return;
+            }
+            ByteBuf in = afterUnread(received);
+            while (ctx.channel().isOpen() && (in.isReadable() || state == State.GATE)) {
+                if (!read(ctx, in)) {
+                    keep(ctx, in == received ? copy(in) : in);
+                    return;
+                }
+            }
+        } catch (Throwable t) {
+            // The rest of the buffer is lost, so the start of the next frame is unknown.
+            state = State.OVER;
+            throw t;
+        } finally {
+            received.release();
+        }
+    }
+
+    private ByteBuf afterUnread(ByteBuf received) {
+        ByteBuf earlier = unread;
+        unread = null;
+        if (earlier == null) {
+            return received;
+        }
+        return received.isReadable() ? Unpooled.copiedBuffer(earlier, copy(received)) : earlier;
+    }
+
+    private static ByteBuf copy(ByteBuf buffer) {
+        return Unpooled.wrappedBuffer(ByteBufUtil.getBytes(buffer));
+    }
+
+    private void keep(ChannelHandlerContext ctx, ByteBuf rest) {
+        if (rest.readableBytes() > UNREAD_BYTES_MAX) {
+            state = State.OVER;
+            ctx.close();
+        } else if (rest.isReadable()) {
+            unread = rest;
+        }
+    }
+
+    /** Returns false if the gate is closed. */
+    private boolean read(ChannelHandlerContext ctx, ByteBuf in) throws MalformedFrameException {
+        if (state == State.MAGIC) {
             readMagic(in);
-        } else if (body == null) {
+        } else if (state == State.PREFIX) {
             readPrefix(in);
+        } else if (state == State.BODY || gate.admits(length, in.readableBytes())) {
+            state = State.BODY;
+            readBody(ctx, in);
         } else {
-            readBody(body, in);
+            return false;
         }
-        if (body != null && bodyFilled == body.length) {
-            ctx.fireChannelRead(take(body));
-        }
+        return true;
     }
 
     private void readMagic(ByteBuf in) throws MalformedFrameException {
@@ -74,35 +167,54 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
                         + HexFormat.of().formatHex(prefix, 0, 4)
                         + (prefixView.getShort(0) == TLS_HANDSHAKE ? "; the other side uses TLS" : ""));
             }
-            isMagicRead = true;
+            state = State.PREFIX;
         }
     }
 
     private void readPrefix(ByteBuf in) throws MalformedFrameException {
         if (fillPrefix(in, WireFormat.PREFIX_BYTES)) {
-            int length = prefixView.getInt(0);
+            length = prefixView.getInt(0);
             if (length < 0 || length > bodyBytesMax) {
                 throw new MalformedFrameException(
                         "a frame of " + Integer.toUnsignedLong(length) + " bytes exceeds the limit of " + bodyBytesMax);
             }
-            body = new byte[length];
             bodyFilled = 0;
+            state = State.GATE;
         }
     }
 
-    private void readBody(byte[] target, ByteBuf in) {
-        int count = Math.min(target.length - bodyFilled, in.readableBytes());
-        in.readBytes(target, bodyFilled, count);
+    private void readBody(ChannelHandlerContext ctx, ByteBuf in) throws MalformedFrameException {
+        int count = Math.min(length - bodyFilled, in.readableBytes());
+        if (bodyFilled + count > body.length) {
+            body = Arrays.copyOf(body, capacityFor(bodyFilled + count));
+        }
+        in.readBytes(body, bodyFilled, count);
         bodyFilled += count;
+        if (bodyFilled < length) {
+            gate.onPart(bodyFilled, body.length);
+        } else {
+            ctx.fireChannelRead(take());
+            gate.onComplete();
+        }
     }
 
-    private byte[] take(byte[] complete) throws MalformedFrameException {
+    private int capacityFor(int bytes) {
+        int capacity = length;
+        while (capacity / GROWTH >= bytes) {
+            capacity /= GROWTH;
+        }
+        return capacity;
+    }
+
+    private byte[] take() throws MalformedFrameException {
+        byte[] complete = body;
         CRC32C checksum = new CRC32C();
         checksum.update(complete);
         if ((int) checksum.getValue() != prefixView.getInt(Integer.BYTES)) {
             throw new MalformedFrameException("wrong checksum in a frame of " + complete.length + " bytes");
         }
-        body = null;
+        body = EMPTY;
+        state = State.PREFIX;
         return complete;
     }
 

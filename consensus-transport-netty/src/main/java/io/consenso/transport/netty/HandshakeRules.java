@@ -4,6 +4,7 @@ package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
 import io.consenso.transport.netty.proto.Hello;
+import io.netty.channel.Channel;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,8 @@ final class HandshakeRules {
     /** Limits the memory that callers with ever new ids can use. */
     private static final int PEERS_MAX = 1_000;
 
-    private static final int CLIENTS_MAX = 10_000;
+    /** Marks a refusal that ends by itself. All builds use these words. */
+    private static final String FULL = " accepts no further client";
 
     private final Endpoint endpoint;
     private final NettyOptions options;
@@ -39,11 +41,11 @@ final class HandshakeRules {
 
     /**
      * Returns the reason to refuse a connection with the sender of this message, or empty to accept it. Both sides log
-     * the reason.
+     * the reason. An accepted client takes its place in the limit of connections.
      *
      * @param dialed the peer that this process connected to; null for an incoming connection
      */
-    Optional<String> refusalReason(Hello hello, @Nullable Link dialed) {
+    Optional<String> refusalReason(Hello hello, @Nullable Link dialed, @Nullable Channel channel) {
         if (commonVersion(hello) < Math.max(hello.getLowestVersion(), WireFormat.LOWEST_VERSION)) {
             return Optional.of(noCommonVersion(hello));
         }
@@ -51,15 +53,27 @@ final class HandshakeRules {
             return differs("cluster id", hello.getCluster(), options.cluster());
         }
         if (hello.getClient()) {
-            return dialed == null && endpoint.clients().size() < CLIENTS_MAX
+            return dialed == null && (channel == null || endpoint.connections().tryAddClient(channel))
                     ? Optional.empty()
-                    : Optional.of(options.self() + " accepts no further client");
+                    : Optional.of(options.self() + FULL + ": " + endpoint.connections().describe());
         }
         if (!hello.getTo().equals(options.self().value())) {
             return Optional.of(
                     hello.getFrom() + " tried to connect to " + hello.getTo() + ", but reached " + options.self());
         }
+        if (channel != null) {
+            endpoint.connections().onProgress(channel);
+        }
         return dialed == null ? checkIncoming(hello) : checkOutgoing(hello, dialed);
+    }
+
+    Optional<String> refusalReason(Hello hello, @Nullable Link dialed) {
+        return refusalReason(hello, dialed, null);
+    }
+
+    /** Tells the receivers that a connection which this process made was refused, by either side. */
+    void onRefusal(PeerId dialed, String reason) {
+        endpoint.receivers().refused(dialed, reason, !reason.contains(FULL));
     }
 
     /** Returns the protocol version of a connection with the sender, if it is not below the lowest one of either side. */
@@ -82,9 +96,14 @@ final class HandshakeRules {
     }
 
     private Optional<String> checkIncoming(Hello hello) {
-        return link(hello).isPresent() || acceptsUnknown(hello)
+        if (link(hello).isPresent()) {
+            return Optional.empty();
+        } else if (!acceptsUnknown(hello)) {
+            return Optional.of(hello.getFrom() + " is not among the peers of " + options.self());
+        }
+        return endpoint.connections().acceptsUnknownPeer()
                 ? Optional.empty()
-                : Optional.of(hello.getFrom() + " is not among the peers of " + options.self());
+                : Optional.of(options.self() + FULL + " or unknown peer: it has reached its connectionsMax");
     }
 
     private boolean acceptsUnknown(Hello hello) {

@@ -15,18 +15,21 @@ import java.util.List;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
 final class Heartbeat {
-    private static final int TICKS = 4;
+    /** The ticks in one idle timeout. */
+    static final int TICKS = 4;
 
     private final Channel channel;
     private final SendQueue outbox;
+    private final Runnable onTick;
     private final Runnable onSilence;
     private final Future<?> ticking;
     private final List<Promise<Boolean>> pings = new ArrayList<>();
     private int silentTicks;
 
-    Heartbeat(Channel channel, SendQueue outbox, Duration idleTimeout, Runnable onSilence) {
+    Heartbeat(Channel channel, SendQueue outbox, Duration idleTimeout, Runnable onTick, Runnable onSilence) {
         this.channel = channel;
         this.outbox = outbox;
+        this.onTick = onTick;
         this.onSilence = onSilence;
         long tickNanos = idleTimeout.toNanos() / TICKS;
         // A fixed delay, not a fixed rate: after a pause of the process, a fixed rate would run all missed ticks before
@@ -68,6 +71,7 @@ final class Heartbeat {
             ticking.cancel(false);
             return;
         }
+        onTick.run();
         silentTicks++;
         if (silentTicks > TICKS) {
             onSilence.run();
@@ -75,8 +79,8 @@ final class Heartbeat {
         }
         // The last sender may have failed to schedule this.
         outbox.wakeUp();
-        if (!outbox.hasWritten() && channel.isWritable()) {
-            channel.writeAndFlush(WireFormat.heartbeat(channel.alloc()), channel.voidPromise());
+        if (!outbox.hasWritten()) {
+            outbox.sendHeartbeat();
         }
     }
 }

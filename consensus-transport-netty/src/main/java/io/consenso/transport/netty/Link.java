@@ -116,10 +116,12 @@ final class Link {
     }
 
     /**
-     * Passes a frame to the receiver of its group. Returns false if the connection is not the current one or the group
-     * has no receiver.
+     * Passes a frame to the receiver of its group. Drops it if the connection is not the current one or the group has
+     * no receiver.
      */
-    synchronized boolean deliver(Connection connection, String group, Bytes payload) {
-        return current == connection && reaches(group) && receivers.deliver(group, peer, payload);
+    synchronized Receivers.Delivery deliver(Connection connection, String group, Bytes payload) {
+        return current == connection && reaches(group)
+                ? receivers.deliver(group, peer, payload, kind != Kind.MEMBER)
+                : Receivers.Delivery.DROPPED;
     }
 }

@@ -4,13 +4,13 @@ package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * there is none is dropped, as is what a peer that does not keep up leaves in the queue beyond {@link
  * NettyOptions#outboundBytesMax()}, and what is sent to this process itself. Receivers are called on the event loop
  * threads: with one thread (the default) one at a time.
+ *
+ * <p>An open connection between a client and a member loses no frame that has a receiver. If a frame cannot be queued,
+ * the connection is closed after the earlier ones.
  *
  * <p>Thread-safe.
  */
@@ -107,14 +110,16 @@ public final class NettyTransport implements Transport {
         Endpoint endpoint;
         try {
             endpoint = Endpoint.of(options);
-        } catch (IOException e) {
+        } catch (Throwable t) {
             stop(loops);
-            throw e;
+            throw t;
         }
         try {
             Optional<Channel> listener =
                     options.isClient() ? Optional.empty() : Optional.of(Listener.bind(endpoint, loops));
-            NettyTransport transport = new NettyTransport(endpoint, loops, resolver, listener);
+            Surroundings ofCaller = Surroundings.capture();
+            Resolver surrounded = address -> ofCaller.call(() -> resolver.resolve(address));
+            NettyTransport transport = new NettyTransport(endpoint, loops, surrounded, listener);
             options.peers().forEach(transport::connect);
             endpoint.tls()
                     .ifPresent(tls -> EventLoops.repeat(
@@ -134,7 +139,7 @@ public final class NettyTransport implements Transport {
                 1,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                new DefaultThreadFactory("consenso-lookup-" + options.self(), true));
+                Surroundings.library().threads("consenso-lookup-" + options.self()));
     }
 
     private void connect(PeerId peer, InetSocketAddress address) {
@@ -267,7 +272,7 @@ public final class NettyTransport implements Transport {
                     link.onNeed();
                 }
             } else {
-                connection.send(endpoint.receivers().header(group), frame);
+                connection.send(group, frame);
             }
         } catch (OutOfMemoryError e) {
             // The transport may lose a frame, but must not throw an error to the sender.
@@ -275,15 +280,50 @@ public final class NettyTransport implements Transport {
         }
     }
 
+    @Override
+    public void limit(MemoryBudget budget, int connectionsMax) {
+        endpoint.memory().setBudget(budget);
+        endpoint.connections().setMax(connectionsMax);
+    }
+
+    @Override
+    public boolean hasRoom(PeerId to, long frameBytes) {
+        Link link = link(to);
+        Connection connection = link == null ? null : link.connection();
+        return connection == null || connection.hasRoom(frameBytes);
+    }
+
+    @Override
+    public void disconnect(PeerId client) {
+        Link link = endpoint.clients().get(client);
+        Connection connection = link == null ? null : link.connection();
+        if (connection != null) {
+            connection.closeAfterQueued();
+        }
+    }
+
+    /** Returns the sum of {@link NettyStats#framesDropped} and {@link NettyStats#badFrames}. */
+    @Override
+    public long framesDropped() {
+        NettyStats stats = stats();
+        return stats.framesDropped() + stats.badFrames();
+    }
+
+    @Override
+    public int clients() {
+        return endpoint.clients().size();
+    }
+
     /**
      * Returns a bootstrap for a server of the application that uses the event loops of this transport. Then fewer
      * threads must be woken up for each request. The server's handlers must not block. Closing this transport also
-     * closes the server and its connections.
+     * closes the server and its connections. They count as clients in the node's limit of connections, and are closed at
+     * once past it.
      */
     public ServerBootstrap newServer() {
         return new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(() -> ServerTracker.newChannel(loops.server(), endpoint.channels()));
+                .channelFactory(() -> ServerTracker.newChannel(loops.server(), endpoint));
     }
 
     /** Returns the address that this process listens on. If the options have port 0, it contains the actual port. */
@@ -339,12 +379,7 @@ public final class NettyTransport implements Transport {
     @SuppressWarnings("FutureReturnValueIgnored") // the returned future reports the end
     private static Future<?> close(ChannelGroup channels) {
         channels.close();
-        for (Channel channel : channels) {
-            ChannelHandlerContext first = channel.pipeline().firstContext();
-            if (first != null) {
-                first.close();
-            }
-        }
+        channels.forEach(ConnectionLimit::closeAtOnce);
         return channels.newCloseFuture();
     }
 

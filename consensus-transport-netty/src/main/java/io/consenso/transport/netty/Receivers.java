@@ -44,14 +44,35 @@ final class Receivers {
         return subscription == null ? WireFormat.header(group) : subscription.header;
     }
 
-    /** Passes a frame to the receiver of the group. Returns false if there is none. */
-    boolean deliver(String group, PeerId from, Bytes payload) {
+    /** What has become of a frame. */
+    enum Delivery {
+        TAKEN,
+        POSTPONED,
+        DROPPED,
+        FAILED
+    }
+
+    /** Passes a frame to the receiver of the group, which may postpone it if it is from a client. */
+    Delivery deliver(String group, PeerId from, Bytes payload, boolean isFromClient) {
         Subscription subscription = byGroup.get(group);
         if (subscription == null || isClosed) {
-            return false;
+            return Delivery.DROPPED;
         }
-        guard(group, () -> subscription.receiver.onFrame(from, payload));
-        return true;
+        try {
+            if (isFromClient) {
+                return subscription.receiver.offerFrame(from, payload) ? Delivery.TAKEN : Delivery.POSTPONED;
+            }
+            subscription.receiver.onFrame(from, payload);
+            return Delivery.TAKEN;
+        } catch (Throwable t) {
+            // Catch all errors: the same connection also serves the other groups.
+            log.receiverThrew(group, t);
+            return Delivery.FAILED;
+        }
+    }
+
+    void refused(PeerId peer, String reason, boolean isLasting) {
+        tell(group -> true, receiver -> receiver.onRefusal(peer, reason, isLasting));
     }
 
     void connected(PeerId peer, Predicate<String> groups) {
@@ -74,7 +95,6 @@ final class Receivers {
         try {
             call.run();
         } catch (Throwable t) {
-            // Catch all errors: the same connection also serves the other groups.
             log.receiverThrew(group, t);
         }
     }

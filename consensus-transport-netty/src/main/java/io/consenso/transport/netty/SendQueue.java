@@ -4,13 +4,19 @@ package io.consenso.transport.netty;
 
 import io.consenso.Bytes;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelPromise;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The send queue of one connection. The sender's thread encodes the frames. The event loop writes all queued frames and
@@ -26,53 +32,89 @@ final class SendQueue {
 
     private final Channel channel;
     private final Counters counters;
+    private final SendQuota quota;
     private final int frameBytesMax;
     private final long bytesMax;
-    private final Queue<ByteBuf> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Queued> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean isWakeUpDue = new AtomicBoolean();
+    private volatile boolean isEnding;
     private volatile boolean isClosed;
-    private boolean hasWritten;
 
-    SendQueue(Channel channel, NettyOptions options, Counters counters) {
+    // Accessed only on the event loop.
+    private int pieceBytesMax = Integer.MAX_VALUE;
+    private Runnable onWritten = () -> {};
+    private @Nullable Queued current;
+    private int writesInProgress;
+    private long writtenBytes;
+    private boolean hasWritten;
+    private boolean isHeartbeatDue;
+
+    /** @param cost the memory that the frame holds on the account */
+    private record Queued(ByteBuf bytes, MemoryBudget.Account account, long cost) {}
+
+    SendQueue(Channel channel, NettyOptions options, Counters counters, SendQuota quota) {
         this.channel = channel;
         this.counters = counters;
+        this.quota = quota;
         this.frameBytesMax = options.frameBytesMax();
         this.bytesMax = options.outboundBytesMax();
     }
 
-    /** Queues a frame, or drops it if the queue is full. Thread-safe. */
-    void send(Bytes header, Frame frame) {
+    /** Writes long frames in pieces of this size, so that their progress is known, and reports each finished write. */
+    void watchProgress(int pieceBytes, Runnable listener) {
+        pieceBytesMax = pieceBytes;
+        onWritten = listener;
+    }
+
+    /** Returns whether there is room for a frame that the sender can hold back. Thread-safe. */
+    boolean hasRoom(long frameBytes) {
+        long cost = frameBytes + FRAME_COST_BYTES;
+        return waitingBytes.get() + cost <= bytesMax && quota.hasRoom(cost);
+    }
+
+    /** Queues a frame. Returns false if it is too long, or if the queue is full or ends. Thread-safe. */
+    boolean send(Bytes header, Frame frame) {
         int overhead = WireFormat.overheadBytes(header);
         long payload = frame.length();
-        if (overhead > WireFormat.OVERHEAD_BYTES_MAX || payload > frameBytesMax || !reserve(overhead + payload)) {
-            counters.dropped();
-            return;
+        if (overhead > WireFormat.OVERHEAD_BYTES_MAX || payload > frameBytesMax || isEnding) {
+            return false;
+        }
+        long cost = overhead + payload + FRAME_COST_BYTES;
+        MemoryBudget.Account account = waitingBytes.get() + cost <= bytesMax ? quota.tryAcquire(cost) : null;
+        if (account == null) {
+            return false;
         }
         ByteBuf encoded = null;
         try {
             encoded = WireFormat.frame(channel.alloc(), header, frame);
-            waiting.add(encoded);
+            waiting.add(new Queued(encoded, account, cost));
         } catch (Throwable t) {
-            release(overhead + payload);
             if (encoded != null) {
                 encoded.release();
             }
+            account.release(cost);
             throw t;
         }
+        waitingBytes.addAndGet(cost);
+        wakeUp();
+        return true;
+    }
+
+    /** Sends a heartbeat, unless other bytes are on their way. So heartbeats never pile up. Event loop. */
+    void sendHeartbeat() {
+        isHeartbeatDue = true;
         wakeUp();
     }
 
-    private boolean reserve(long frameBytes) {
-        if (waitingBytes.addAndGet(frameBytes + FRAME_COST_BYTES) <= bytesMax) {
-            return true;
-        }
-        release(frameBytes);
-        return false;
+    /** Accepts no further frames, and closes the channel when the queued ones are written. Thread-safe. */
+    void end() {
+        isEnding = true;
+        wakeUp();
     }
 
-    private void release(long frameBytes) {
-        waitingBytes.addAndGet(-frameBytes - FRAME_COST_BYTES);
+    boolean isEnding() {
+        return isEnding;
     }
 
     /**
@@ -87,7 +129,8 @@ final class SendQueue {
                 channel.eventLoop().execute(this::drain);
             } catch (RejectedExecutionException e) {
                 // The transport is closing.
-                close();
+                isClosed = true;
+                discard();
             } catch (Throwable t) {
                 // Usually the process is out of memory. The frame stays in the queue until the next frame or heartbeat
                 // schedules drain().
@@ -97,29 +140,85 @@ final class SendQueue {
     }
 
     /**
-     * Writes the queued frames. Must run on the event loop. Stops when the channel is not writable: the remaining
-     * frames must stay in this queue, which has a limit, and not move to Netty's own queue, which has none. {@link
-     * Connection} calls this again when the channel is writable.
+     * Writes the queued frames. Must run on the event loop. Stops when the channel is not writable; {@link Connection}
+     * calls this again when it is.
      */
     private void drain() {
         // Reset this before reading the queue: a sender that adds a frame later must schedule the next run.
         isWakeUpDue.set(false);
-        boolean any = false;
-        while (!isClosed && channel.isWritable()) {
-            ByteBuf frame = waiting.poll();
-            if (frame == null) {
-                break;
+        try {
+            while (!isClosed && channel.isWritable() && hasCurrent()) {
+                writePiece();
             }
-            int bytes = frame.readableBytes();
-            release(bytes);
-            counters.sent(bytes);
-            channel.write(frame, channel.voidPromise());
-            any = true;
+            if (isHeartbeatDue && writesInProgress == 0 && current == null && !isClosed) {
+                ChannelPromise written = promise(null, 0);
+                write(WireFormat.heartbeat(channel.alloc()), written);
+            }
+            isHeartbeatDue = false;
+            if (writesInProgress > 0) {
+                channel.flush();
+            } else if (isEnding && current == null && waiting.isEmpty()) {
+                channel.close();
+            }
+        } catch (Throwable t) {
+            // Usually the process is out of memory. The frames stay, and the next heartbeat tries again.
         }
-        if (any) {
-            hasWritten = true;
-            channel.flush();
+    }
+
+    private boolean hasCurrent() {
+        if (current == null) {
+            current = waiting.poll();
+            if (current != null) {
+                waitingBytes.addAndGet(-current.cost);
+                counters.sent(current.cost - FRAME_COST_BYTES);
+            }
         }
+        return current != null;
+    }
+
+    private void writePiece() {
+        Queued frame = Objects.requireNonNull(current);
+        int rest = frame.bytes.readableBytes();
+        hasWritten = true;
+        if (rest > pieceBytesMax) {
+            ChannelPromise written = promise(null, pieceBytesMax);
+            write(frame.bytes.readRetainedSlice(pieceBytesMax), written);
+        } else {
+            ChannelPromise written = promise(frame, rest + FRAME_COST_BYTES);
+            current = null;
+            write(frame.bytes, written);
+        }
+    }
+
+    private void write(ByteBuf bytes, ChannelPromise written) {
+        writesInProgress++;
+        channel.write(bytes, written);
+    }
+
+    /** @param finished the frame that ends with this write, if any */
+    private ChannelPromise promise(@Nullable Queued finished, long progress) {
+        ChannelFutureListener listener = done -> afterWrite(done, finished, progress);
+        return channel.newPromise().addListener(listener);
+    }
+
+    private void afterWrite(ChannelFuture done, @Nullable Queued finished, long progress) {
+        writesInProgress--;
+        writtenBytes += progress;
+        if (finished != null) {
+            finished.account.release(finished.cost);
+        }
+        if (!done.isSuccess()) {
+            channel.close();
+        } else if (isEnding) {
+            wakeUp();
+        } else {
+            onWritten.run();
+        }
+    }
+
+    /** Returns the memory of all frames, or parts of frames, that the socket has taken. Must run on the event loop. */
+    long writtenBytes() {
+        return writtenBytes;
     }
 
     /** Returns whether a frame was written since the last call. Must run on the event loop. */
@@ -129,17 +228,25 @@ final class SendQueue {
         return answer;
     }
 
-    /** Drops all queued frames. A sender that adds a frame concurrently drops it in {@link #wakeUp()}. */
+    /**
+     * Drops all queued frames. A sender that adds a frame concurrently drops it in {@link #wakeUp()}. Must run on the
+     * event loop.
+     */
     void close() {
         isClosed = true;
+        Queued unfinished = current;
+        current = null;
+        if (unfinished != null) {
+            unfinished.bytes.release();
+        }
         discard();
+        quota.close();
     }
 
     private void discard() {
-        for (ByteBuf frame = waiting.poll(); frame != null; frame = waiting.poll()) {
-            release(frame.readableBytes());
+        for (Queued frame = waiting.poll(); frame != null; frame = waiting.poll()) {
+            frame.bytes.release();
             counters.dropped();
-            frame.release();
         }
     }
 }

@@ -8,23 +8,22 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.group.ChannelGroup;
 
 /**
  * Adds a server of the application and its connections to the sockets that the transport closes. An event loop that
- * stops does not always close its sockets.
+ * stops does not always close its sockets. Each connection counts as a client in the {@link ConnectionLimit}.
  */
 final class ServerTracker extends ChannelInboundHandlerAdapter {
-    private final ChannelGroup channels;
+    private final Endpoint endpoint;
 
-    private ServerTracker(ChannelGroup channels) {
-        this.channels = channels;
+    private ServerTracker(Endpoint endpoint) {
+        this.endpoint = endpoint;
     }
 
     /** Creates a listening socket with a tracker. A handler in the bootstrap could be replaced by the application. */
-    static ServerChannel newChannel(Class<? extends ServerChannel> type, ChannelGroup channels) {
+    static ServerChannel newChannel(Class<? extends ServerChannel> type, Endpoint endpoint) {
         ServerChannel server = new ReflectiveChannelFactory<>(type).newChannel();
-        ServerTracker tracker = new ServerTracker(channels);
+        ServerTracker tracker = new ServerTracker(endpoint);
         tracker.track(server);
         server.pipeline().addLast(tracker);
         return server;
@@ -40,8 +39,14 @@ final class ServerTracker extends ChannelInboundHandlerAdapter {
     private void track(Channel channel) {
         channel.pipeline().addLast(new ChannelInitializer<>() {
             @Override
+            @SuppressWarnings("FutureReturnValueIgnored") // the transport closes it in the end
             protected void initChannel(Channel registered) {
-                channels.add(registered);
+                endpoint.channels().add(registered);
+                if (registered.parent() != null && !endpoint.connections().tryAddClient(registered)) {
+                    String limit = endpoint.connections().describe();
+                    endpoint.log().warn("server", "a server of the application accepts no further client: " + limit);
+                    registered.close();
+                }
             }
         });
     }

@@ -55,6 +55,28 @@ final class FakePeer implements AutoCloseable {
         return peer.verdict("");
     }
 
+    /** Connects as a client. Throws the reason if it is refused. */
+    static FakePeer client(InetSocketAddress address) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(32 << 10);
+        socket.setTcpNoDelay(true);
+        socket.connect(address);
+        FakePeer peer = new FakePeer(socket);
+        Hello.Builder hello = Hello.newBuilder()
+                .setLowestVersion(WireFormat.VERSION)
+                .setHighestVersion(WireFormat.VERSION)
+                .setCluster("default")
+                .setClient(true);
+        peer.magic().record(Handshake.newBuilder().setHello(hello).build()).awaitMagic();
+        peer.nextHandshake();
+        String refusal = peer.nextHandshake().getVerdict().getRefusal();
+        if (!refusal.isEmpty()) {
+            peer.close();
+            throw new IOException(refusal);
+        }
+        return peer.verdict("");
+    }
+
     /** Accepts the next connection and completes the handshake as {@code self}. */
     static FakePeer accepted(ServerSocket server, String self, String caller) throws IOException {
         FakePeer peer = new FakePeer(server.accept());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
@@ -30,7 +31,8 @@ class HeartbeatTest {
             channel,
             NettyOptions.builder(A, Map.of(A, InetSocketAddress.createUnresolved("here", 1)))
                     .build(),
-            new Counters());
+            new Counters(),
+            new SendQuota(new Memory(MemoryBudget.of(1 << 20)), false));
     private final AtomicInteger silences = new AtomicInteger();
 
     @Test
@@ -62,11 +64,12 @@ class HeartbeatTest {
 
     private void startHeartbeat() {
         channel.freezeTime();
-        new Heartbeat(channel, outbox, Duration.ofSeconds(4), silences::incrementAndGet);
+        new Heartbeat(channel, outbox, Duration.ofSeconds(4), () -> {}, silences::incrementAndGet);
     }
 
     private void passOneSecond() {
         channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runScheduledPendingTasks();
         channel.runPendingTasks();
     }
 

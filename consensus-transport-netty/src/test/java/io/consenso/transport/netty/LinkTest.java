@@ -44,9 +44,9 @@ class LinkTest {
         Recorder recorder = new Recorder();
         endpoint.receivers().subscribe("g", recorder);
         link.attach(older);
-        assertThat(link.deliver(older, "g", Bytes.ofLong(1))).isTrue();
+        assertThat(link.deliver(older, "g", Bytes.ofLong(1))).isEqualTo(Receivers.Delivery.TAKEN);
         link.attach(connection(1));
-        assertThat(link.deliver(older, "g", Bytes.ofLong(2))).isFalse();
+        assertThat(link.deliver(older, "g", Bytes.ofLong(2))).isEqualTo(Receivers.Delivery.DROPPED);
         assertThat(recorder.frames).containsExactly(Bytes.ofLong(1));
         assertThat(recorder.disconnects).containsExactly(A);
     }

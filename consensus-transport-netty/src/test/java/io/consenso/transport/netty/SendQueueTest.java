@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -25,13 +26,15 @@ class SendQueueTest {
     private final CountsFlushes flushes = new CountsFlushes();
     private final EmbeddedChannel channel = new EmbeddedChannel(flushes);
     private final Counters counters = new Counters();
+    private final MemoryBudget budget = MemoryBudget.of(1 << 20);
     private final SendQueue outbox = new SendQueue(
             channel,
             NettyOptions.builder(A, Map.of(A, InetSocketAddress.createUnresolved("here", 1)))
                     .frameBytesMax(1000)
                     .outboundBytesMax(6000)
                     .build(),
-            counters);
+            counters,
+            new SendQuota(new Memory(budget), false));
 
     @Test
     void aBurstIsSentInOneFlush() {
@@ -49,33 +52,35 @@ class SendQueueTest {
     @Test
     void framesAreDroppedWhileTheQueueIsFull() {
         for (int i = 0; i < 7; i++) {
-            outbox.send(HEADER, FRAME);
+            assertThat(outbox.send(HEADER, FRAME)).isEqualTo(i < 5);
         }
-        assertThat(counters.read().framesDropped()).isEqualTo(2);
+        assertThat(budget.usedBytes()).isBetween(5000L, 6000L);
         channel.runPendingTasks();
         outbox.send(HEADER, FRAME);
         channel.runPendingTasks();
         assertThat(releaseOutbound()).isEqualTo(6);
-        assertThat(counters.read().framesDropped()).isEqualTo(2);
+        assertThat(budget.usedBytes()).isZero();
     }
 
     @Test
     void nothingIsKeptAfterClose() {
         outbox.send(HEADER, FRAME);
         outbox.close();
-        outbox.send(HEADER, FRAME);
+        assertThat(outbox.send(HEADER, FRAME)).isFalse();
         channel.runPendingTasks();
         assertThat(releaseOutbound()).isZero();
-        assertThat(counters.read().framesDropped()).isEqualTo(2);
+        assertThat(counters.read().framesDropped()).isEqualTo(1);
+        assertThat(budget.usedBytes()).isZero();
     }
 
     @Test
     void smallFramesAreCountedWithTheMemoryThatTheyTake() {
         Frame small = Frame.of(Bytes.wrap(new byte[1]));
+        int dropped = 0;
         for (int i = 0; i < 100; i++) {
-            outbox.send(HEADER, small);
+            dropped += outbox.send(HEADER, small) ? 0 : 1;
         }
-        assertThat(counters.read().framesDropped()).isBetween(50L, 70L);
+        assertThat(dropped).isBetween(50, 70);
         channel.runPendingTasks();
         releaseOutbound();
         for (int i = 0; i < 30; i++) {

@@ -1,0 +1,85 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty;
+
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.MemoryBudget.Account;
+import io.consenso.spi.MemoryBudget.Use;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory of the frames for one peer, from when they are queued until the socket has taken them. Short frames have
+ * their own account, so that heartbeats and refusals pass when long frames have used up the share. Thread-safe.
+ */
+final class SendQuota {
+    private static final int SHORT_BYTES_MAX = 1 << 10;
+    private static final int PILE_BYTES = 1 << 20;
+
+    private final Memory memory;
+    private final boolean isForClient;
+    private final Memory.Share shortFrames;
+    private final Memory.Share longFrames;
+
+    SendQuota(Memory memory, boolean isForClient) {
+        this.memory = memory;
+        this.isForClient = isForClient;
+        Use use = isForClient ? Use.CLIENT_OUTPUT : Use.MEMBER_OUTPUT;
+        shortFrames = memory.share(use);
+        longFrames = memory.share(use);
+    }
+
+    private Account accountFor(long bytes) {
+        return (bytes <= SHORT_BYTES_MAX ? shortFrames : longFrames).account();
+    }
+
+    /** Takes the memory of a frame. Returns the account on which to release it, or null if there is no room. */
+    @Nullable
+    Account tryAcquire(long bytes) {
+        Account account = accountFor(bytes);
+        if (account.tryAcquire(bytes)) {
+            return account;
+        }
+        onRefused();
+        return null;
+    }
+
+    /**
+     * Returns whether there is room for a frame that the sender can hold back. Such frames leave half of the share of
+     * clients to those that it cannot.
+     */
+    boolean hasRoom(long bytes) {
+        Account account = accountFor(bytes);
+        boolean isModest = account.heldBytes() + bytes <= MemoryBudget.MODEST_BYTES;
+        if (account.hasRoom(bytes) && (!isForClient || isModest || !isHalfUsed())) {
+            return true;
+        }
+        onRefused();
+        return false;
+    }
+
+    private void onRefused() {
+        if (isForClient && heldBytes() <= MemoryBudget.MODEST_BYTES) {
+            memory.outputShortages().incrementAndGet();
+        }
+    }
+
+    private boolean isHalfUsed() {
+        MemoryBudget budget = memory.budget();
+        return budget.usedBytes(Use.CLIENT_OUTPUT) > budget.bytesMax(Use.CLIENT_OUTPUT) / 2;
+    }
+
+    long heldBytes() {
+        return shortFrames.account().heldBytes() + longFrames.account().heldBytes();
+    }
+
+    /** Returns whether a client should read its answers before it causes more. */
+    boolean isPiledUp() {
+        long held = heldBytes();
+        return held > PILE_BYTES || (held > MemoryBudget.GUARANTEED_BYTES / 2 && isHalfUsed());
+    }
+
+    void close() {
+        shortFrames.close();
+        longFrames.close();
+    }
+}
