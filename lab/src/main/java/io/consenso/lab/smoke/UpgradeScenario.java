@@ -105,7 +105,7 @@ final class UpgradeScenario implements Smoke.Scenario {
         }
 
         void raiseLibrary() throws Exception {
-            restart(a, builds.currentWith(COMPRESS));
+            restart(a, builds.currentWith(COMPRESS, "--supported-version=1"));
             awaitEverywhere("library_version", LIBRARY);
             requireVersion(LIBRARY, 1);
             awaitSnapshotsAfter(b.number("commit_index"));
