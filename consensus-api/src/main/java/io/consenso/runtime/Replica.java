@@ -429,6 +429,11 @@ public final class Replica implements AutoCloseable {
         return parts.node();
     }
 
+    /** Returns how many sessions the group has, as far as this replica has applied the log. */
+    public int sessions() {
+        return apply.sessionCount();
+    }
+
     /** Returns the ids of the group and of its history, or empty while this replica waits to form or join the group. */
     public Optional<GroupIdentity> identity() {
         return parts.identity().get();
@@ -796,6 +801,7 @@ public final class Replica implements AutoCloseable {
             Replication replication = witnesses.contains(node.self())
                     ? new Replication.Witness()
                     : Replication.of(required(state, "stateMachine"));
+            LongIds.requireAllowed(options, List.of(node.self()));
             node.acquire(group);
             Replica replica;
             try {
@@ -829,6 +835,7 @@ public final class Replica implements AutoCloseable {
             if (!membership.contains(node.self())) {
                 throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
             }
+            LongIds.requireAllowed(options, membership.voters());
             requireMajority(membership, formWithout);
             if (replaceLostStorage && !witnesses.isEmpty()) {
                 // The confirmations do not show that a replica with data has each committed command.

@@ -47,10 +47,10 @@ public final class MemoryBudget {
         public static final Use MEMBER_INPUT = new Use("member-input", 5);
 
         /** Frames for members that wait to be sent. */
-        public static final Use MEMBER_OUTPUT = new Use("member-output", 15);
+        public static final Use MEMBER_OUTPUT = new Use("member-output", 13);
 
         /** Frames of members that wait for their replica. */
-        public static final Use INBOX = new Use("inbox", 10);
+        public static final Use INBOX = new Use("inbox", 7);
 
         /** Commands of other members that wait on the leader. */
         public static final Use FORWARDED = new Use("forwarded", 5);
@@ -60,6 +60,9 @@ public final class MemoryBudget {
 
         /** Durable log entries that are kept in memory. */
         public static final Use CACHE = new Use("cache", 5);
+
+        /** Replies that sessions keep for retries. */
+        public static final Use STORED_REPLIES = new Use("stored-replies", 5);
 
         /** Unanswered commands and queries of this process. */
         public static final Use LOCAL_REQUESTS = new Use("local-requests", 25);
@@ -90,6 +93,7 @@ public final class MemoryBudget {
                     FORWARDED,
                     UNSYNCED,
                     CACHE,
+                    STORED_REPLIES,
                     LOCAL_REQUESTS,
                     CLIENT_INPUT,
                     CLIENT_REQUESTS,
