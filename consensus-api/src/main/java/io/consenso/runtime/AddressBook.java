@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
@@ -68,25 +69,37 @@ final class AddressBook {
     }
 
     /**
-     * Tries the addresses of these members, too, for example for a requested change, until the returned action is run once. Throws {@link
-     * IllegalArgumentException} if one of them is invalid.
+     * Tries the addresses of these stored members, too, until the returned action is run once. Ignores invalid ones,
+     * because a build with a more lenient parser may have stored them.
      */
-    synchronized Runnable offer(Membership requested) {
+    Runnable offer(Membership stored) {
+        return offer(addressesIn(stored), Set.of());
+    }
+
+    /**
+     * Tries these addresses, too, until the returned action is run once.
+     *
+     * @throws IllegalArgumentException if the address of a peer in {@code checked} is invalid. Other invalid ones are
+     *     ignored
+     */
+    synchronized Runnable offer(Map<PeerId, String> addresses, Set<PeerId> checked) {
         Map<PeerId, String> offered = new TreeMap<>();
-        try {
-            addressesIn(requested).forEach((id, address) -> {
+        addresses.forEach((id, address) -> {
+            try {
                 if (!address.isEmpty() && id.equals(self)) {
                     // This only checks the address.
                     transport.connect(id, address);
                 } else if (!address.isEmpty()) {
-                    offered.put(id, address);
                     peer(id).addRequested(address);
+                    offered.put(id, address);
                 }
-            });
-        } catch (IllegalArgumentException e) {
-            withdraw(offered);
-            throw e;
-        }
+            } catch (IllegalArgumentException e) {
+                if (checked.contains(id)) {
+                    withdraw(offered);
+                    throw new IllegalArgumentException(id + ": " + ForeignText.reason(e), e);
+                }
+            }
+        });
         return () -> withdraw(offered);
     }
 
@@ -124,7 +137,7 @@ final class AddressBook {
         return peers.computeIfAbsent(id, added -> new PeerAddress(self, added, transport, silent));
     }
 
-    private static Map<PeerId, String> addressesIn(Membership members) {
+    static Map<PeerId, String> addressesIn(Membership members) {
         Map<PeerId, String> addresses = new TreeMap<>();
         members.members().forEach((id, member) -> addresses.put(id, member.address()));
         return addresses;

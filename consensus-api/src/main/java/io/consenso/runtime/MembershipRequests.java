@@ -16,6 +16,7 @@ import io.consenso.engine.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -73,11 +75,23 @@ final class MembershipRequests {
                 CompletableFuture<Membership> future,
                 long beginsBeforeNanos) {
             // The caller may have passed the current membership itself.
-            this.requested = requested.withoutChange();
+            this.requested = withStrippedAddresses(requested.withoutChange());
             this.returning = returning;
             this.isForced = isForced;
             this.future = future;
             this.beginsBeforeNanos = beginsBeforeNanos;
+        }
+
+        /** Older builds refuse white space. A blank address stays, because an empty one has a meaning. */
+        private static Membership withStrippedAddresses(Membership members) {
+            return with(members, (peer, member) -> {
+                String address = member.address();
+                return new Member(
+                        member.number(),
+                        member.storageId(),
+                        address.isBlank() ? address : address.strip(),
+                        member.isWitness());
+            });
         }
     }
 
@@ -120,6 +134,13 @@ final class MembershipRequests {
         }
         for (Request request : requests) {
             if (!request.isInvited) {
+                // The answer to an invitation is stored, with the id.
+                Optional<PeerId> early = earlyLongId(added(request, progress));
+                if (early.isPresent()) {
+                    request.refusal = refusalOfOldBuilds(
+                            early.get(), progress.membership().members().keySet());
+                    continue;
+                }
                 request.isInvited = true;
                 invite(request, progress);
             }
@@ -131,6 +152,8 @@ final class MembershipRequests {
                     request.refusal = request.returning
                             .flatMap(this::returnRefusal)
                             .or(() -> versions.refusal(version.get(), added(request, progress)))
+                            .or(() -> earlyLongId(knownIds(progress))
+                                    .flatMap(id -> refusalOfOldBuilds(id, added(request, progress))))
                             .or(() -> this.engine.refusal(
                                     progress.membership(),
                                     request.requested,
@@ -145,6 +168,30 @@ final class MembershipRequests {
         }
     }
 
+    /** Returns a long id among these, unless the version of the group already keeps older builds out. */
+    private Optional<PeerId> earlyLongId(Set<PeerId> ids) {
+        return version.get().includes(LongIds.VERSION) ? Optional.empty() : LongIds.firstIn(ids);
+    }
+
+    /** Returns the ids that a new member learns. */
+    private Set<PeerId> knownIds(Progress progress) {
+        Set<PeerId> ids = new TreeSet<>(progress.membership().members().keySet());
+        stored.founders().ifPresent(founders -> ids.addAll(founders.voters()));
+        return ids;
+    }
+
+    /** Returns a refusal if one of the peers is known not to support this long id. */
+    private Optional<String> refusalOfOldBuilds(PeerId id, Set<PeerId> peers) {
+        Set<PeerId> old = new TreeSet<>(peers);
+        old.removeAll(versions.silent(peers));
+        old.removeIf(peer -> peer.equals(parts.self())
+                ? parts.version().includes(LongIds.VERSION)
+                : versions.refusal(LongIds.VERSION, Set.of(peer)).isEmpty());
+        return old.isEmpty()
+                ? Optional.empty()
+                : Optional.of(LongIds.need(id) + "; upgrade " + old + " or raise their libraryVersion");
+    }
+
     private void invite(Request request, Progress progress) {
         request.refusal = request.returning
                 .filter(peer ->
@@ -154,7 +201,7 @@ final class MembershipRequests {
             return;
         }
         try {
-            request.withdrawAddresses = parts.node().addresses().offer(request.requested);
+            request.withdrawAddresses = offerAddresses(request, progress.membership());
             added(request, progress).forEach(formation::invite);
             request.returning.ifPresent(formation::invite);
             // A voter may have failed a moment ago.
@@ -162,6 +209,22 @@ final class MembershipRequests {
         } catch (IllegalArgumentException e) {
             request.refusal = Optional.of("an address is invalid: " + e.getMessage());
         }
+    }
+
+    /**
+     * Checks only the addresses that the request stores, so an invalid one in the log prevents no other change. That of
+     * a returning member is stored again after its removal.
+     */
+    private Runnable offerAddresses(Request request, Membership current) {
+        Map<PeerId, String> before = AddressBook.addressesIn(current);
+        Map<PeerId, String> addresses = AddressBook.addressesIn(request.requested);
+        Set<PeerId> checked = new TreeSet<>(addresses.keySet());
+        checked.removeIf(peer -> request.requested.member(peer).address().equals(before.get(peer)));
+        request.returning.ifPresent(peer -> {
+            addresses.put(peer, before.getOrDefault(peer, ""));
+            checked.add(peer);
+        });
+        return parts.node().addresses().offer(addresses, checked);
     }
 
     /** Asks new members again whose connection has ended after their answer. They may now run another build. */
@@ -215,15 +278,16 @@ final class MembershipRequests {
     }
 
     private Membership withStorageIds(Membership requested) {
-        SortedMap<PeerId, Member> members = new TreeMap<>();
-        requested.members().forEach((peer, member) -> {
+        return with(requested, (peer, member) -> {
             OptionalLong known =
                     peer.equals(parts.self()) ? OptionalLong.of(stored.storageId()) : stored.storageOf(peer);
-            members.put(
-                    peer,
-                    new Member(
-                            member.number(), known.orElse(member.storageId()), member.address(), member.isWitness()));
+            return new Member(member.number(), known.orElse(member.storageId()), member.address(), member.isWitness());
         });
+    }
+
+    private static Membership with(Membership requested, BiFunction<PeerId, Member, Member> details) {
+        SortedMap<PeerId, Member> members = new TreeMap<>(requested.members());
+        members.replaceAll(details);
         return new Membership(
                 requested.index(),
                 requested.voters(),
@@ -300,6 +364,11 @@ final class MembershipRequests {
         Optional<String> refusal = MembershipChange.refusal(progress.membership(), request.requested);
         if (refusal.isPresent()) {
             return refusal.map(ConsensusException.ChangeRefused::new);
+        }
+        Optional<PeerId> early = earlyLongId(added(request, progress));
+        if (age >= 0 && early.isPresent()) {
+            return Optional.of(new ConsensusException.ChangeRefused(LongIds.need(early.get()) + "; no answer from "
+                    + versions.silent(progress.membership().members().keySet())));
         }
         Set<PeerId> silent = awaited(request);
         return age < 0

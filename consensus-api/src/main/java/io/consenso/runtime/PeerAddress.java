@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.spi.Transport;
 import java.util.ArrayList;
@@ -98,17 +99,23 @@ final class PeerAddress {
         update();
     }
 
-    /** Throws {@link IllegalArgumentException} if the address is invalid. Call {@link #removeRequested} also then. */
+    /** Throws {@link IllegalArgumentException} if the address is invalid, and then forgets it. */
     void addRequested(String address) {
         readConfigured();
         requested.add(address);
-        // Only connect checks an address. The update then sets the main one again, which a hidden one does not allow.
-        if (stored.isEmpty() || !main.equals(Optional.of(HIDDEN))) {
-            setAlternatives(candidates());
-            connect(address);
-        } else {
-            // This only checks the address.
-            transport.connect(self, address);
+        try {
+            // Only connect checks an address. The update then sets the main one again, which a hidden one does not
+            // allow.
+            if (stored.isEmpty() || !main.equals(Optional.of(HIDDEN))) {
+                setAlternatives(candidates());
+                connect(address);
+            } else {
+                // This only checks the address.
+                transport.connect(self, address);
+            }
+        } catch (IllegalArgumentException e) {
+            removeRequested(address);
+            throw e;
         }
         update();
     }
@@ -183,7 +190,7 @@ final class PeerAddress {
                             + "in the peers of the transport, or with changeMembership",
                     self,
                     group,
-                    address,
+                    ForeignText.line(address),
                     peer,
                     configured.get());
         } else if (!others.isEmpty()) {
@@ -191,9 +198,9 @@ final class PeerAddress {
                     "{}: group {} has stored the address {} for {}, in place of {}",
                     self,
                     group,
-                    address,
+                    ForeignText.line(address),
                     peer,
-                    others);
+                    ForeignText.line(others.toString()));
         }
     }
 
@@ -222,7 +229,11 @@ final class PeerAddress {
 
     /** Goes on without the address. The leader's transport has accepted it, so halting would stop the whole group. */
     private void refused(String address, IllegalArgumentException reason) {
-        LOG.error("{}: cannot connect to {}", self, peer, reason);
+        LOG.error(
+                "{}: cannot connect to {}: {}. Correct its address with changeMembership",
+                self,
+                peer,
+                ForeignText.reason(reason));
         tried = Optional.empty();
         if (invalid.add(address)) {
             main = connected;

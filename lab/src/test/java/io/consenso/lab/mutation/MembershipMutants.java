@@ -632,7 +632,7 @@ final class MembershipMutants {
                         "invalid-address-logged",
                         "A change with an invalid address is refused.",
                         "runtime/MembershipRequests",
-                        "request.withdrawAddresses = parts.node().addresses().offer(request.requested);",
+                        "request.withdrawAddresses = offerAddresses(request, progress.membership());",
                         "",
                         "ReplicaMembershipFaultTest#anInvalidAddressIsRefusedAndStopsNoReplica"),
                 mutant(

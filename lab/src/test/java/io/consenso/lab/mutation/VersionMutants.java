@@ -41,6 +41,20 @@ final class VersionMutants {
                         "",
                         "ReplicaVersionTest#anOlderBuildDoesNotStartAfterTheVersionHasRisen"),
                 mutant(
+                        "long-id-sent-to-an-older-build",
+                        "A member with a long id is added only when the group has version 3.",
+                        "MembershipRequests",
+                        "if (early.isPresent()) {",
+                        "if (false) {",
+                        "IdAndAddressTest#aLongIdIsNotStoredBeforeAllMembersAreUpgraded"),
+                mutant(
+                        "older-build-joins-long-ids",
+                        "A group with a long id adds no member below version 3.",
+                        "MembershipRequests",
+                        "earlyLongId(knownIds(progress))",
+                        "earlyLongId(Set.of())",
+                        "IdAndAddressTest#anOldBuildCannotJoinFoundersWithALongId"),
+                mutant(
                         "older-build-becomes-a-member",
                         "A new member supports the version of the group.",
                         "MembershipRequests",
