@@ -3,11 +3,9 @@
 package io.consenso.cli;
 
 import io.consenso.ConsensusException;
-import io.consenso.PeerId;
+import io.consenso.ForeignText;
 import java.nio.file.FileSystemException;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -47,14 +45,14 @@ import picocli.CommandLine.Model.OptionSpec;
             "4:status: there is a leader, but a member is not ready"
         },
         footer =
-                "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER and CONSENSO_TLS%nreplace the options with these names.")
+                "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER, CONSENSO_TLS and%nCONSENSO_TIMEOUT replace the options with these names.")
 public final class Consenso {
     static final int FAILED = 1;
     static final int USAGE = 2;
     static final int UNKNOWN = 3;
     static final int DEGRADED = 4;
 
-    private static final Set<String> FROM_ENVIRONMENT = Set.of("--at", "--group", "--cluster", "--tls");
+    private static final int MESSAGE_LENGTH_MAX = 4_000;
 
     private Consenso() {}
 
@@ -67,12 +65,7 @@ public final class Consenso {
         CommandLine line = new CommandLine(new Consenso());
         addHelp(line);
         line.getSubcommands().values().forEach(Consenso::addHelp);
-        return line.registerConverter(PeerId.class, PeerId::of)
-                .setDefaultValueProvider(argument ->
-                        argument instanceof OptionSpec option && FROM_ENVIRONMENT.contains(option.longestName())
-                                ? environment.get("CONSENSO_"
-                                        + option.longestName().substring(2).toUpperCase(Locale.ROOT))
-                                : null)
+        return Arguments.configure(line, environment)
                 .setParameterExceptionHandler((e, arguments) -> report(e, e.getCommandLine()))
                 .setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
     }
@@ -94,7 +87,7 @@ public final class Consenso {
         String message = failure instanceof FileSystemException || failure.getMessage() == null
                 ? failure.toString()
                 : failure.getMessage();
-        command.getErr().println("consenso: " + message);
+        command.getErr().println("consenso: " + ForeignText.line(message, MESSAGE_LENGTH_MAX));
         if (failure instanceof ConsensusException.OutcomeUnknown) {
             return UNKNOWN;
         }

@@ -52,11 +52,13 @@ abstract class DirectoryCommand extends PrintingCommand {
                     rows.add(verify(storage, group));
                 }
             }
-            String text = rows.isEmpty()
-                    ? "no groups"
-                    : rows.stream().map(GroupRow::toString).collect(Collectors.joining("\n"));
+            List<String> lines = new ArrayList<>();
+            rows.forEach(row -> lines.add(row.toString()));
             boolean isDamaged = rows.stream().anyMatch(row -> row.damage() != null);
-            print(isDamaged ? text + "\n" + ADVICE : text, rows);
+            if (isDamaged || rows.isEmpty()) {
+                lines.add(isDamaged ? ADVICE : "no groups");
+            }
+            print(lines, rows);
             return isDamaged ? Consenso.FAILED : 0;
         }
 

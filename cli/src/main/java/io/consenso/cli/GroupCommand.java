@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.Addresses;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
@@ -30,17 +32,16 @@ abstract class GroupCommand extends PrintingCommand {
     @Option(
             names = "--at",
             required = true,
-            split = ",",
             paramLabel = "HOST:PORT",
-            description = "Where any member listens for its peers.")
+            description = "Where any member listens for its peers; commas separate several.")
     private List<String> addresses;
 
     @Option(
             names = "--timeout",
             defaultValue = "10",
-            paramLabel = "SECONDS",
-            description = "How long to look for the leader; 10 by default.")
-    private int timeoutSeconds;
+            paramLabel = "TIME",
+            description = "How long to look for the leader, in seconds or as in 500ms; 10 by default.")
+    private Duration timeout;
 
     @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
     private String group;
@@ -54,7 +55,7 @@ abstract class GroupCommand extends PrintingCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ClientOptions options = ClientOptions.defaults().withRequestTimeout(Duration.ofSeconds(timeoutSeconds));
+        ClientOptions options = ClientOptions.defaults().withRequestTimeout(timeout);
         try (NettyTransport transport = network.bind(NettyOptions.client(addresses));
                 Client client = Client.open(transport, group, options)) {
             return run(client.admin());
@@ -131,13 +132,21 @@ abstract class GroupCommand extends PrintingCommand {
         private String kind;
 
         @Override
+        public Integer call() throws IOException, InterruptedException {
+            // Before any connection: a leader with an older build would store a mistyped address. An empty one selects
+            // the address that each transport was given.
+            address = address.isEmpty() ? address : Addresses.format(Addresses.parse(address));
+            kind = Words.keyword("--as", kind, List.of("voter", "learner", "witness"));
+            return super.call();
+        }
+
+        @Override
         int run(Admin admin) {
             Membership now = admin.members().join();
             Membership next = switch (kind) {
-                case "voter" -> now.withVoter(id, address);
                 case "learner" -> now.withLearner(id, address);
                 case "witness" -> now.withWitness(id, address);
-                default -> throw new IllegalArgumentException("--as is voter, learner or witness, not '" + kind + "'");
+                default -> now.withVoter(id, address);
             };
             return printMembers(admin.changeMembership(next));
         }

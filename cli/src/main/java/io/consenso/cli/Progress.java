@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.ForeignText;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,7 +46,7 @@ final class Progress implements AutoCloseable {
 
     private synchronized void show() {
         if (!isClosed) {
-            out.accept(step.get() + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos) + " s)");
+            out.accept(ForeignText.line(step.get()) + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos) + " s)");
         }
     }
 

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
@@ -17,10 +19,10 @@ import io.consenso.transport.netty.NettyOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Option;
         name = "recover",
         description = "Offline: continues a group with one member after a majority is lost for ever.")
 final class RecoverCommand extends DirectoryCommand {
+    private static final String USER_NAME = "${sys:user.name}";
+
     @Mixin
     private NetworkOptions network;
 
@@ -41,17 +45,16 @@ final class RecoverCommand extends DirectoryCommand {
     @Option(
             names = "--peers",
             required = true,
-            split = ",",
             paramLabel = "ID=HOST:PORT",
-            description = "The peers with which this node is started, including itself.")
-    private Map<PeerId, String> peers;
+            description = "The peers with which this node is started, including itself; commas separate them.")
+    private List<String> peers;
 
     @Option(names = "--yes", description = "Makes this replica the only member. Without it, nothing changes.")
     private boolean yes;
 
     @Option(
             names = "--author",
-            defaultValue = "${sys:user.name}",
+            defaultValue = USER_NAME,
             paramLabel = "NAME",
             description = "Who has decided it; your user name by default.")
     private String author;
@@ -73,7 +76,7 @@ final class RecoverCommand extends DirectoryCommand {
             report = run(addresses, progress);
         }
         print(
-                report + "\n" + advice(report),
+                Stream.concat(report.toString().lines(), Stream.of(advice(report))).toList(),
                 new Result(
                         yes,
                         report.last().index(),
@@ -101,7 +104,7 @@ final class RecoverCommand extends DirectoryCommand {
                 RocksOptions.builder().cluster(survivor.cluster()).build();
         try (Closeable ownership = FileOwnership.keep(data);
                 Node node = start(survivor, addresses, RocksStorage.at(data, options))) {
-            return survivor.on(node).continueAlone(author);
+            return survivor.on(node).continueAlone(author());
         }
     }
 
@@ -137,17 +140,11 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private Map<PeerId, InetSocketAddress> addresses() {
-        Map<PeerId, InetSocketAddress> addresses = new HashMap<>();
-        peers.forEach((id, text) -> {
-            if (!text.matches(".+:\\d{1,5}")) {
-                throw new IllegalArgumentException("not an address of the form host:port: '" + text + "'");
-            }
-            int colon = text.lastIndexOf(':');
-            addresses.put(
-                    id,
-                    InetSocketAddress.createUnresolved(
-                            text.substring(0, colon), Integer.parseInt(text.substring(colon + 1))));
-        });
-        return addresses;
+        List<String> all = peers.stream().flatMap(list -> Words.list(list).stream()).toList();
+        return Addresses.parsePeers(Addresses.withBrackets(String.join(",", all)));
+    }
+
+    private String author() {
+        return author.equals(USER_NAME) ? System.getProperty("user.name") : author;
     }
 }

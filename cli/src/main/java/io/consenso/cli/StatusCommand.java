@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -71,7 +70,7 @@ class StatusCommand extends GroupCommand {
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
-    static String text(List<Row> rows) {
+    static List<String> text(List<Row> rows) {
         List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
         return table(
                 Stream.concat(Stream.of(head), rows.stream().map(Row::cells)).toList());
@@ -79,21 +78,20 @@ class StatusCommand extends GroupCommand {
 
     @Command(name = "watch", description = "Shows the status each second, until Ctrl-C.")
     static final class Watch extends StatusCommand {
-        private static final String CLEAR_SCREEN = "\033[H\033[J";
-
         @Option(names = "--count", paramLabel = "N", description = "Ends after this number of views.")
         private long count = Long.MAX_VALUE;
 
         @Override
         int run(Admin admin) throws InterruptedException {
-            String start = CommandLine.Help.Ansi.AUTO.enabled() ? CLEAR_SCREEN : "";
             for (long shown = 0; shown < count && !isOutputClosed(); shown++) {
                 Thread.sleep(shown == 0 ? 0 : 1_000);
                 try {
                     List<Row> rows = ask(admin);
-                    print(start + text(rows), rows);
+                    clearScreen();
+                    print(text(rows), rows);
                 } catch (CompletionException e) {
-                    print(start + "no member answers", List.of());
+                    clearScreen();
+                    print("no member answers", List.of());
                 }
             }
             return 0;
