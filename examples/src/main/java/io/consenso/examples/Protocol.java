@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples;
 
+import io.consenso.Words;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
@@ -11,7 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The consensus protocols, with their names on the command line. */
 public enum Protocol {
@@ -46,7 +47,7 @@ public enum Protocol {
 
     /** Returns the protocol with this name. Throws {@link IllegalArgumentException}, which lists the valid names. */
     public static Protocol named(String name) {
-        return named(name, words(" or "));
+        return valueOf(Words.keyword("--engine", name, words().toList()).toUpperCase(Locale.ROOT));
     }
 
     /**
@@ -54,23 +55,17 @@ public enum Protocol {
      * {@link #named}.
      */
     public static List<Protocol> allNamed(String names) {
-        if (names.equals(BOTH)) {
-            return List.of(values());
-        }
-        return Arrays.stream(names.split(",", -1))
-                .map(name -> named(name, words(", ") + " or " + BOTH))
-                .distinct()
-                .toList();
+        List<String> choices = Stream.concat(words(), Stream.of(BOTH)).toList();
+        List<String> items = Words.list(names);
+        return (items.isEmpty() ? List.of(names) : items)
+                .stream()
+                        .map(name -> Words.keyword("--engine", name, choices))
+                        .flatMap(word -> word.equals(BOTH) ? Arrays.stream(values()) : Stream.of(named(word)))
+                        .distinct()
+                        .toList();
     }
 
-    private static Protocol named(String name, String choices) {
-        return Arrays.stream(values())
-                .filter(protocol -> protocol.word().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--engine is " + choices + ", not '" + name + "'"));
-    }
-
-    private static String words(String between) {
-        return Arrays.stream(values()).map(Protocol::word).collect(Collectors.joining(between));
+    private static Stream<String> words() {
+        return Arrays.stream(values()).map(Protocol::word);
     }
 }

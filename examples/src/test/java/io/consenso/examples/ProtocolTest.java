@@ -22,13 +22,14 @@ class ProtocolTest {
         assertThat(Protocol.allNamed("paxos,raft,paxos")).containsExactly(Protocol.PAXOS, Protocol.RAFT);
         assertThat(Protocol.allNamed("paxos")).containsExactly(Protocol.PAXOS);
         assertThat(Protocol.allNamed("both")).containsExactly(Protocol.RAFT, Protocol.PAXOS);
+        assertThat(Protocol.allNamed("PAXOS, Raft,\r")).containsExactly(Protocol.PAXOS, Protocol.RAFT);
     }
 
     @Test
     void anInvalidNameIsRefusedWithTheValidNames() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Protocol.named("Raft"))
-                .withMessage("--engine is raft or paxos, not 'Raft'");
+                .isThrownBy(() -> Protocol.named("zab"))
+                .withMessage("--engine is raft or paxos, not 'zab'");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Protocol.named("both"))
                 .withMessage("--engine is raft or paxos, not 'both'");

@@ -2,21 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.counter;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.examples.HostPort;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Runs {@link Counter} for the script {@code examples/counter}. Directories that began with storage format 1 have their
@@ -36,9 +33,7 @@ final class CounterLauncher {
             Counter.main(args);
             return;
         }
-        Map<PeerId, InetSocketAddress> peers = new HashMap<>();
-        HostPort.parsePeers(PEERS).forEach((peer, address) -> peers.put(PeerId.of(peer), address));
-        try (var node = Node.start(NettyTransport.bind(self, peers), RocksStorage.at(directory));
+        try (var node = Node.start(NettyTransport.bind(self, Addresses.parsePeers(PEERS)), RocksStorage.at(directory));
                 var replica = node.replica(OLD_GROUP)
                         .engine(Protocol.named(args[1]).engine(Protocol.ELECTION_TIMEOUT))
                         .stateMachine(new Counter())

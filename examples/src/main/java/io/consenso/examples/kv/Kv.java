@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.examples.HostPort;
+import io.consenso.ForeignText;
+import io.consenso.examples.Arguments;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -35,6 +36,8 @@ import picocli.CommandLine.Command;
 public final class Kv {
     static final int BAD_USAGE = 2;
 
+    private static final int MESSAGE_LENGTH_MAX = 4_000;
+
     private Kv() {}
 
     /** Runs the command line. */
@@ -44,7 +47,7 @@ public final class Kv {
 
     /** Runs the command and returns the exit code. */
     static int execute(String... args) {
-        CommandLine line = new CommandLine(new Kv());
+        CommandLine line = Arguments.configure(new CommandLine(new Kv()));
         line.setParameterExceptionHandler((e, arguments) -> complain(e, BAD_USAGE));
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (e instanceof IllegalArgumentException) {
@@ -62,7 +65,7 @@ public final class Kv {
     }
 
     private static int complain(Exception e, int exitCode) {
-        System.err.println("kv: " + describe(e).lines().findFirst().orElse(e.toString()));
+        System.err.println("kv: " + ForeignText.line(describe(e), MESSAGE_LENGTH_MAX));
         return exitCode;
     }
 
@@ -80,17 +83,5 @@ public final class Kv {
             reason = "exists and is not a directory";
         }
         return "cannot use " + failure.getFile() + ": " + (reason == null ? failure.toString() : reason);
-    }
-
-    /** Parses addresses for picocli. */
-    static final class AddressConverter implements CommandLine.ITypeConverter<java.net.InetSocketAddress> {
-        @Override
-        public java.net.InetSocketAddress convert(String text) {
-            try {
-                return HostPort.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new CommandLine.TypeConversionException(e.getMessage());
-            }
-        }
     }
 }

@@ -36,7 +36,6 @@ final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             required = true,
-            converter = Kv.AddressConverter.class,
             description = "Any node: host:port.")
     private InetSocketAddress to;
 

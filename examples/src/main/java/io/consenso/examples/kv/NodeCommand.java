@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.Addresses;
+import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.Words;
+import io.consenso.examples.Arguments;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
@@ -14,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -38,14 +41,12 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--listen",
-            converter = Kv.AddressConverter.class,
             description = "Where to listen for the other nodes; its address in --peers unless given.")
     private InetSocketAddress listen;
 
     @Option(
             names = "--resp",
             required = true,
-            converter = Kv.AddressConverter.class,
             description = "Where to listen for clients.")
     private InetSocketAddress resp;
 
@@ -55,8 +56,8 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos, the same on all nodes.")
     private String engine;
 
-    @Option(names = "--election-timeout-ms", defaultValue = "1000", description = "1000 by default.")
-    private int electionTimeoutMillis;
+    @Option(names = "--election-timeout-ms", defaultValue = "1000", description = "In milliseconds, or as in 1s; 1000 by default.")
+    private Duration electionTimeout;
 
     @Option(names = "--reads", defaultValue = "linearizable", description = "linearizable (default) or local.")
     private String reads;
@@ -64,7 +65,7 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--snapshot-entries", description = "Take a snapshot after so many log entries.")
     private Long snapshotEntries;
 
-    @Option(names = "--snapshot-bytes", description = "Take a snapshot after so many bytes of log.")
+    @Option(names = "--snapshot-bytes", converter = Arguments.Size.class, description = "Take a snapshot after so many bytes of log, as in 128MiB.")
     private Long snapshotBytes;
 
     @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
@@ -94,15 +95,13 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--form-without",
-            split = ",",
-            description = "Form a new cluster without these nodes. All other nodes need the same option.")
+            description = "Form a new cluster without these nodes: b,c. All other nodes need the same option.")
     private List<String> formWithout = List.of();
 
     @Option(
             names = "--witnesses",
-            split = ",",
             description =
-                    "These nodes vote but store no data. All nodes need the same option, with --join only its own.")
+                    "These nodes vote but store no data: b,c. All nodes need the same option, with --join only its own.")
     private List<String> witnesses = List.of();
 
     @Option(
@@ -118,16 +117,15 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--tls",
-            description = "A directory with ca.crt, tls.crt and tls.key, for mutual TLS between the nodes.")
+            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
     private Path tls;
 
     @Option(
             names = "--http",
-            converter = Kv.AddressConverter.class,
             description = "Where to serve /metrics, /live and /ready.")
     private InetSocketAddress http;
 
-    @Option(names = "--free-bytes-min", description = "Refuse writes while the disk has less free space.")
+    @Option(names = "--free-bytes-min", converter = Arguments.Size.class, description = "Refuse writes while the disk has less free space.")
     private Long freeBytesMin;
 
     @Option(names = "--switched", hidden = true, description = "Lets 'up' cut the node off through standard input.")
@@ -144,7 +142,7 @@ final class NodeCommand implements Callable<Integer> {
         return 0;
     }
 
-    private KvNode.Settings settings() {
+    KvNode.Settings settings() {
         NettyOptions.Builder network = KvNode.network(id, peers, tls);
         if (listen != null) {
             network.listen(listen);
@@ -158,23 +156,28 @@ final class NodeCommand implements Callable<Integer> {
                 resp,
                 Optional.ofNullable(http),
                 data,
-                Protocol.named(engine).engine(Duration.ofMillis(electionTimeoutMillis)),
+                Protocol.named(engine).engine(electionTimeout),
                 readMode(),
                 replicaOptions(),
                 storage.build(),
-                formWithout,
-                witnesses,
+                ids(formWithout),
+                ids(witnesses),
                 replaceLostStorage,
                 join,
                 isSwitched);
     }
 
+    private static List<String> ids(List<String> lists) {
+        return lists.stream()
+                .flatMap(list -> Addresses.parseIds(list).stream())
+                .map(PeerId::value)
+                .toList();
+    }
+
     private ReadMode readMode() {
-        return switch (reads.toLowerCase(Locale.ROOT)) {
-            case "linearizable" -> ReadMode.LINEARIZABLE;
-            case "local" -> ReadMode.LOCAL;
-            default -> throw new IllegalArgumentException("--reads is linearizable or local, not '" + reads + "'");
-        };
+        return Words.keyword("--reads", reads, List.of("linearizable", "local")).equals("local")
+                ? ReadMode.LOCAL
+                : ReadMode.LINEARIZABLE;
     }
 
     private ReplicaOptions replicaOptions() {

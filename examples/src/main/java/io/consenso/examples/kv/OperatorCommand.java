@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.Addresses;
+import io.consenso.ForeignText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +27,6 @@ abstract class OperatorCommand implements Callable<Integer> {
     @Option(
             names = "--at",
             required = true,
-            converter = Kv.AddressConverter.class,
             description = "The node to ask, for a change the current leader: host:port.")
     private InetSocketAddress at;
 
@@ -41,7 +42,7 @@ abstract class OperatorCommand implements Callable<Integer> {
 
     /** Sends the command and prints the members. */
     Integer printMembers(Verb verb, String... words) throws IOException {
-        System.out.println(send(CHANGE_MILLIS, verb, words));
+        send(CHANGE_MILLIS, verb, words).lines().map(ForeignText::line).forEach(System.out::println);
         return 0;
     }
 
@@ -84,7 +85,9 @@ abstract class OperatorCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException {
-            return printMembers(isWitness ? Verb.ADDWITNESS : Verb.ADDMEMBER, id, address);
+            // A leader with an older build would store a mistyped address. An empty one selects that in --peers.
+            String checked = address.isEmpty() ? address : Addresses.format(Addresses.parse(address));
+            return printMembers(isWitness ? Verb.ADDWITNESS : Verb.ADDMEMBER, id, checked);
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.ForeignText;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.SurvivingReplica;
@@ -26,6 +27,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RecoverCommand implements Callable<Integer> {
+    private static final String USER_NAME = "${sys:user.name}";
+
     @Option(names = "--id", required = true, description = "The name of the node that survives.")
     private String id;
 
@@ -46,13 +49,13 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--author",
-            defaultValue = "${sys:user.name}",
+            defaultValue = USER_NAME,
             description = "Who has decided it. All nodes log the name at each start. Default: your user name.")
     private String author;
 
     @Option(
             names = "--tls",
-            description = "A directory with ca.crt, tls.crt and tls.key, for mutual TLS between the nodes.")
+            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
     private Path tls;
 
     @Override
@@ -60,6 +63,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (!Files.isDirectory(data)) {
             throw new NoSuchFileException(data.toString());
         }
+        Protocol protocol = Protocol.named(engine);
         NettyOptions network = KvNode.network(id, peers, tls).build();
         // This also refuses a directory that is in use, before anything is written.
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
@@ -71,16 +75,24 @@ final class RecoverCommand implements Callable<Integer> {
                 ? KvNode.open(network, data, KvNode.storage().build(), false)
                 : Node.start(NettyTransport.bind(network), self -> ReadOnlyStorage.open(data))) {
             SurvivingReplica survivor = new SurvivingReplica(
-                    node, KvNode.GROUP, Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT));
+                    node, KvNode.GROUP, protocol.engine(Protocol.ELECTION_TIMEOUT));
             return yes ? recover(survivor) : check(survivor);
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
+    private String author() {
+        return author.equals(USER_NAME) ? System.getProperty("user.name") : author;
+    }
+
+    private static void print(SurvivingReplica.Report report) {
+        report.toString().lines().forEach(line -> System.out.println(ForeignText.line(line, Integer.MAX_VALUE)));
+    }
+
     private Integer check(SurvivingReplica survivor) throws IOException {
         SurvivingReplica.Report report = survivor.check();
-        System.out.println(report);
+        print(report);
         if (report.refusal().isPresent()) {
             return 1;
         }
@@ -89,7 +101,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private Integer recover(SurvivingReplica survivor) throws IOException {
-        System.out.println(survivor.continueAlone(author));
+        print(survivor.continueAlone(author()));
         System.out.println("Done. Start " + id + " as before. It is the only member. Add others with 'kv add'.");
         return 0;
     }

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.lock;
 
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.examples.Arguments;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
@@ -41,9 +43,9 @@ public final class LockService {
 
     /** Runs the command line. */
     public static void main(String[] args) {
-        CommandLine line = new CommandLine(new LockService());
+        CommandLine line = Arguments.configure(new CommandLine(new LockService()));
         line.setExecutionExceptionHandler((e, command, parsed) -> {
-            System.err.println("lock-service: " + e.getMessage());
+            System.err.println("lock-service: " + ForeignText.reason(e));
             return e instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : CommandLine.ExitCode.SOFTWARE;
         });
         if (args.length == 0) {
@@ -59,17 +61,17 @@ public final class LockService {
             @Option(
                             names = "--turn-ms",
                             defaultValue = "2000",
-                            description = "How long a process keeps the lock; 2000 by default.")
-                    long turnMillis)
+                            description = "How long a process keeps the lock, in milliseconds or as in 1s; 2000 by default.")
+                    Duration turn)
             throws IOException, InterruptedException {
-        Path data = Files.createTempDirectory("consenso-lock");
         Protocol protocol = Protocol.named(engine);
+        Path data = Files.createTempDirectory("consenso-lock");
         Map<String, InetSocketAddress> peers = new LinkedHashMap<>();
         for (int port : LocalCluster.freePorts(NODES.size())) {
             peers.put(NODES.get(peers.size()), InetSocketAddress.createUnresolved("127.0.0.1", port));
         }
         try (var cluster = new LocalCluster<>(NODES.stream()
-                .map(id -> process(id, peers, peers.get(id), data, protocol, Duration.ofMillis(turnMillis)))
+                .map(id -> process(id, peers, peers.get(id), data, protocol, turn))
                 .toList())) {
             cluster.start();
             cluster.processes()
@@ -130,12 +132,12 @@ public final class LockService {
     int node(
             @Option(names = "--id", required = true) String id,
             @Option(names = "--peers", required = true) String peers,
-            @Option(names = "--listen") String listen,
+            @Option(names = "--listen") InetSocketAddress listen,
             @Option(names = "--data", required = true) Path data,
             @Option(names = "--file") Path file,
             @Option(names = "--engine", required = true) String engine,
-            @Option(names = "--lease-ms", defaultValue = "2000") long leaseMillis,
-            @Option(names = "--turn-ms", required = true) long turnMillis,
+            @Option(names = "--lease-ms", defaultValue = "2000") Duration lease,
+            @Option(names = "--turn-ms", required = true) Duration turn,
             @Option(names = "--parent") Long parent)
             throws IOException, InterruptedException {
         LocalProcess.exitWithParent();
@@ -143,7 +145,7 @@ public final class LockService {
             exitWith(parent);
         }
         Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
-        HostPort.parsePeers(peers.replaceAll("=(\\d+)(?=,|$)", "=127.0.0.1:$1"))
+        HostPort.parsePeers(peers.replaceAll("=\\s*(\\d+)\\s*(?=,|$)", "=127.0.0.1:$1"))
                 .forEach((peer, address) -> addresses.put(PeerId.of(peer), address));
         InetSocketAddress own = addresses.get(PeerId.of(id));
         if (own == null) {
@@ -152,12 +154,12 @@ public final class LockService {
         new LockNode(new LockNode.Settings(
                         PeerId.of(id),
                         addresses,
-                        listen == null ? own : HostPort.parse(listen),
+                        listen == null ? own : listen,
                         file == null ? data.resolve(id) : data,
                         file == null ? data.resolve(FILE) : file,
                         Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT),
-                        Duration.ofMillis(leaseMillis),
-                        Duration.ofMillis(turnMillis)))
+                        lease,
+                        turn))
                 .run();
         return CommandLine.ExitCode.OK;
     }

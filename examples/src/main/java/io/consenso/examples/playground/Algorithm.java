@@ -4,6 +4,7 @@ package io.consenso.examples.playground;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import io.consenso.coordination.agreement.Aggregation;
 import io.consenso.examples.Protocol;
 import java.util.LinkedHashMap;
@@ -193,16 +194,13 @@ record Algorithm(String name, String description, Supplier<? extends Options> op
         /** Returns one value for each process. The default is v1, v2 and so on. */
         Map<PeerId, Bytes> proposals(List<PeerId> peers) {
             Map<PeerId, Bytes> proposals = new LinkedHashMap<>();
-            String[] parts = values == null ? new String[0] : values.split(",", -1);
-            if (values != null && parts.length != peers.size()) {
+            List<String> parts = values == null ? List.of() : Words.list(values);
+            if (values != null && parts.size() != peers.size()) {
                 throw new IllegalArgumentException(
-                        "--values has " + parts.length + " values for " + peers.size() + " processes");
+                        "--values has " + parts.size() + " values for " + peers.size() + " processes");
             }
             for (int i = 0; i < peers.size(); i++) {
-                String value = values == null ? "v" + (i + 1) : parts[i].strip();
-                if (value.isEmpty()) {
-                    throw new IllegalArgumentException("--values has no value for " + peers.get(i));
-                }
+                String value = values == null ? "v" + (i + 1) : parts.get(i);
                 proposals.put(peers.get(i), Bytes.ofUtf8(value));
             }
             return proposals;
@@ -236,13 +234,9 @@ record Algorithm(String name, String description, Supplier<? extends Options> op
         }
 
         private Aggregation aggregation() {
-            return switch (aggregation) {
-                case "minimum" -> Aggregation.minimum();
-                case "majority" -> Aggregation.majority();
-                default ->
-                    throw new IllegalArgumentException(
-                            "--aggregation is minimum or majority, not '" + aggregation + "'");
-            };
+            return Words.keyword("--aggregation", aggregation, List.of("minimum", "majority")).equals("minimum")
+                    ? Aggregation.minimum()
+                    : Aggregation.majority();
         }
     }
 

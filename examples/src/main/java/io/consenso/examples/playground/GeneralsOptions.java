@@ -4,6 +4,7 @@ package io.consenso.examples.playground;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullUnmarked;
@@ -35,13 +36,10 @@ final class GeneralsOptions implements Algorithm.Options {
         List<PeerId> peers = common.peers(usualSize, 2);
         PeerId commanding = Names.parse("--commander", commander);
         Names.check("--commander", List.of(commanding), peers);
-        if (!order.equals("attack") && !order.equals("retreat")) {
-            throw new IllegalArgumentException("--order is attack or retreat, not '" + order + "'");
-        }
         Generals generals = new Generals(
                 peers,
                 commanding,
-                Bytes.ofUtf8(order),
+                Bytes.ofUtf8(Words.keyword("--order", order, List.of("attack", "retreat"))),
                 traitors.max(),
                 traitors.all(peers),
                 isSigned ? Optional.of(new GeneralsKeys(peers)) : Optional.empty());

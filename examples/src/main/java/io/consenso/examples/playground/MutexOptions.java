@@ -3,6 +3,7 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullUnmarked;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The options of every algorithm for mutual exclusion. */
 @NullUnmarked // picocli fills the fields
 abstract class MutexOptions implements Algorithm.Options {
-    private static final int HOLD_MAX = 10_000;
+    private static final Duration HOLD_MAX = Duration.ofSeconds(10);
     private static final long WARMING_MILLIS = 200;
 
     @Option(
@@ -29,8 +30,8 @@ abstract class MutexOptions implements Algorithm.Options {
             paramLabel = "MILLIS",
             defaultValue = "10",
             description =
-                    "Milliseconds for which each process holds the resource; 10 by default, ten times as long with --net.")
-    private long hold;
+                    "How long each process holds the resource, in milliseconds or as in 1s; 10 by default, ten times as long with --net.")
+    private Duration hold;
 
     private final long firstMillis;
 
@@ -54,10 +55,10 @@ abstract class MutexOptions implements Algorithm.Options {
         if (resource.isBlank()) {
             throw new IllegalArgumentException("--resource has a name");
         }
-        if (hold < 0 || hold > HOLD_MAX) {
-            throw new IllegalArgumentException("--hold is from 0 to " + HOLD_MAX + ", not " + hold);
+        if (hold.compareTo(HOLD_MAX) > 0) {
+            throw new IllegalArgumentException("--hold is from 0 to " + HOLD_MAX.toMillis() + ", not " + hold.toMillis());
         }
-        return new MutexLoad(peers, asked, resource, hold);
+        return new MutexLoad(peers, asked, resource, PeerMoment.millis("--hold", hold));
     }
 
     /** Returns the requests of the option {@code --requests}, or two requests without the option. */

@@ -3,15 +3,16 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
-import java.util.Arrays;
+import io.consenso.Words;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The names of the processes: p1, p2 and so on. */
 final class Names {
-    private static final Pattern FORM = Pattern.compile("p?(\\d{1,4})");
+    private static final Pattern FORM = Pattern.compile("[pP]?(\\d{1,4})");
 
     private Names() {}
 
@@ -25,16 +26,17 @@ final class Names {
 
     /** Parses {@code 5} or {@code p5}. Throws {@link IllegalArgumentException}, which names the option. */
     static PeerId parse(String option, String text) {
-        if (!FORM.matcher(text).matches()) {
+        Matcher matcher = FORM.matcher(text.strip());
+        if (!matcher.matches()) {
             throw new IllegalArgumentException(option + " is a process, as in " + option + " 2, not '" + text + "'");
         }
-        return number(Integer.parseInt(text.replace("p", "")));
+        return number(Integer.parseInt(matcher.group(1)));
     }
 
     /** Parses different processes, separated by commas. */
     static List<PeerId> parseAll(String option, String text) {
-        return Arrays.stream(text.split(",", -1))
-                .map(part -> parse(option, part.strip()))
+        return Words.list(text).stream()
+                .map(part -> parse(option, part))
                 .distinct()
                 .toList();
     }

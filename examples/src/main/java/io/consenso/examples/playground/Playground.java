@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.playground;
 
+import io.consenso.ForeignText;
+import io.consenso.examples.Arguments;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -59,13 +61,13 @@ public final class Playground implements Runnable {
     private static CommandLine commandLine(PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Playground());
         Algorithm.ALL.forEach(algorithm -> line.addSubcommand(AlgorithmCommand.of(algorithm)));
-        line.setOut(out).setErr(err);
+        Arguments.configure(line).setOut(out).setErr(err);
         line.setParameterExceptionHandler((e, arguments) -> complain(err, complaint(e)));
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (e instanceof IllegalArgumentException) {
                 return complain(err, String.valueOf(e.getMessage()));
             } else if (e instanceof IOException || e instanceof UncheckedIOException) {
-                err.println("playground: " + e.getMessage());
+                err.println("playground: " + ForeignText.reason(e));
                 return 1;
             }
             throw e;
@@ -88,7 +90,7 @@ public final class Playground implements Runnable {
     }
 
     private static int complain(PrintWriter err, String why) {
-        err.println("playground: " + why.lines().findFirst().orElse("bad arguments"));
+        err.println("playground: " + ForeignText.line(why));
         return CommandLine.ExitCode.USAGE;
     }
 

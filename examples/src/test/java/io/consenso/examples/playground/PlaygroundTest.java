@@ -216,7 +216,7 @@ class PlaygroundTest {
                     bully --crash x                     | --crash is a process or process@milliseconds, as in --crash 2 or --crash 2@200, not 'x'
                     bully --crash 2@                    | --crash is a process or process@milliseconds, as in --crash 2 or --crash 2@200, not '2@'
                     bully --crash 2@-5                  | --crash is a process or process@milliseconds, as in --crash 2 or --crash 2@200, not '2@-5'
-                    bully --crash 2@1s                  | --crash is a process or process@milliseconds, as in --crash 2 or --crash 2@200, not '2@1s'
+                    bully --crash 2@soon                  | --crash is a process or process@milliseconds, as in --crash 2 or --crash 2@200, not '2@soon'
                     bully --crash 5,5                   | --crash names p5 twice
                     bully --crash-after 5               | --crash-after says when, as in --crash-after p5@200, not '5'
                     bully --crash-after 5@0             | --crash-after counts from 1; for none at all, --crash 5@0
@@ -225,13 +225,13 @@ class PlaygroundTest {
                     bully --crash 2@50 --restart 2@10   | --restart p2@10: p2 does not crash before that
                     bully --resign 8                    | --resign names p8, but there are only p1 to p5
                     bully --processes 1                 | --processes is from 2 to 20, not 1
-                    bully --processes many              | Invalid value for option '--processes': 'many' is not an int; examples/playground bully --help
+                    bully --processes many              | Invalid value for option '--processes': 'many' is not a whole number of at most 9 digits; examples/playground bully --help
                     bully --traitors 1                  | Unknown options: '--traitors', '1'; examples/playground bully --help
                     central-server --server 8           | --server names p8, but there are only p1 to p3
                     central-server --server x           | --server is a process, as in --server 2, not 'x'
                     central-server --requests 2@5,7@9   | --requests names p7, but there are only p1 to p3
                     central-server --requests soon      | --requests is a process or process@milliseconds, as in --requests 2 or --requests 2@200, not 'soon'
-                    central-server --hold -1            | --hold is from 0 to 10000, not -1
+                    central-server --hold 11s            | --hold is from 0 to 10000, not 11000
                     synchronous-consensus --crash 1,2   | at most f = 1 processes may be faulty, these are 2: [p1, p2]
                     synchronous-consensus --f 4         | minimum with f = 4 needs N >= f+1 = 5, but the group has 4
                     synchronous-consensus --f -1        | --f is from 0 to 10, not -1

@@ -111,7 +111,7 @@ class IdAndAddressTest extends EngineTest {
         assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library; upgrade [c]");
 
         simulation.node(C).kill();
-        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library; no answer from [c]");
+        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library");
         Bytes stored = simulation.node(A).storage().log(GROUP).hardState().orElseThrow();
         assertThat(new String(stored.toArray(), ISO_8859_1)).doesNotContain(LONG.value());
 

@@ -1,0 +1,77 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv;
+
+import static java.net.InetSocketAddress.createUnresolved;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.examples.Arguments;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Tests how a node reads its options. It does not start. */
+class NodeCommandTest {
+    private final NodeCommand command = new NodeCommand();
+    private final CommandLine line = Arguments.configure(new CommandLine(command)).setOverwrittenOptionsAllowed(true);
+
+    @Test
+    void optionsAreReadAsPeopleWriteThem() {
+        KvNode.Settings settings = settings(
+                "--peers=a=one:1, b = [::1]:2, c=::1:3,\r",
+                "--witnesses=b, c,",
+                "--engine=PAXOS",
+                "--reads=Local",
+                "--data=~/kv",
+                "--election-timeout-ms=1.5s",
+                "--snapshot-bytes=128MiB",
+                "--snapshot-entries=7\r",
+                "--free-bytes-min=1 GB");
+        assertThat(settings.network().peers())
+                .hasSize(3)
+                .containsEntry(PeerId.of("b"), createUnresolved("::1", 2))
+                .containsEntry(PeerId.of("c"), createUnresolved("::1", 3));
+        assertThat(settings.witnesses()).containsExactly("b", "c");
+        assertThat(settings.engine().name()).isEqualTo("paxos");
+        assertThat(settings.reads()).isEqualTo(ReadMode.LOCAL);
+        assertThat(settings.data()).isAbsolute().hasFileName("kv");
+        assertThat(electionTimeout()).isEqualTo(Duration.ofMillis(1_500));
+        assertThat(settings.replica().snapshotBytes()).isEqualTo(128 << 20);
+        assertThat(settings.replica().snapshotEntries()).isEqualTo(7);
+        assertThat(settings.storage().freeBytesMin()).isEqualTo(1_000_000_000);
+    }
+
+    @Test
+    void bareNumbersAreMillisecondsAndBytes() {
+        KvNode.Settings settings = settings("--election-timeout-ms=300", "--snapshot-bytes=4096");
+        assertThat(electionTimeout()).isEqualTo(Duration.ofMillis(300));
+        assertThat(settings.replica().snapshotBytes()).isEqualTo(4_096);
+    }
+
+    @Test
+    void valuesAreNotExpanded() {
+        assertThat(settings("--data", "@pom.xml").data()).hasToString("@pom.xml");
+        assertThat(settings("--data", "a$$b").data()).hasToString("a$$b");
+    }
+
+    @Test
+    void aRefusalNamesTheCause() {
+        assertThatThrownBy(() -> settings("--peers=a=http://one:1")).hasMessageContaining("scheme");
+        assertThatThrownBy(() -> settings("--snapshot-bytes=1s")).hasMessageContainingAll("--snapshot-bytes", "unit");
+        assertThatThrownBy(() -> settings("--data=")).hasMessageContainingAll("--data", "empty");
+    }
+
+    private KvNode.Settings settings(String... options) {
+        String usual = "--id=a --peers=a=one:1 --resp=one:2 --data=kv";
+        line.parseArgs(Stream.concat(Stream.of(usual.split(" ")), Stream.of(options)).toArray(String[]::new));
+        return command.settings();
+    }
+
+    private Duration electionTimeout() {
+        return line.getCommandSpec().findOption("--election-timeout-ms").getValue();
+    }
+}
