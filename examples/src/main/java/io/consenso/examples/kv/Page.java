@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
+import io.consenso.ForeignText;
 import io.consenso.examples.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -161,8 +162,8 @@ final class Page {
             }
             WebServer.answer(exchange, 200, "done");
         } catch (IOException | IllegalArgumentException e) {
-            add("Failed: " + e.getMessage(), false);
-            WebServer.answer(exchange, 409, String.valueOf(e.getMessage()));
+            add("Failed: " + ForeignText.reason(e), false);
+            WebServer.answer(exchange, 409, ForeignText.reason(e));
         }
     }
 

@@ -15,6 +15,14 @@ import java.util.concurrent.Executors;
 
 /** The HTTP server of the JDK, with a thread for each request. */
 final class WebServer implements AutoCloseable {
+    static final int CONNECTIONS_MAX = 32;
+
+    static {
+        // The server of the JDK has no limits by default, and reads these properties once.
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(CONNECTIONS_MAX));
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
+    }
+
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -24,7 +32,13 @@ final class WebServer implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException("cannot listen on " + HostPort.show(address) + ": " + e.getMessage(), e);
         }
-        server.createContext("/", handler);
+        server.createContext("/", exchange -> {
+            // A click in a frame of another site would pass for one on the page itself.
+            exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
+            exchange.getResponseHeaders().set("Content-Security-Policy", "frame-ancestors 'none'");
+            exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+            handler.handle(exchange);
+        });
         server.setExecutor(threads);
         server.start();
     }
