@@ -17,7 +17,7 @@ final class SwitchedTransport extends ForwardingTransport {
 
     private volatile boolean isCut;
 
-    private SwitchedTransport(Transport transport) {
+    SwitchedTransport(Transport transport) {
         super(transport);
     }
 
@@ -54,6 +54,21 @@ final class SwitchedTransport extends ForwardingTransport {
                 if (!isCut) {
                     receiver.onFrame(from, frame);
                 }
+            }
+
+            @Override
+            public boolean offerFrame(PeerId client, Bytes frame) {
+                return isCut || receiver.offerFrame(client, frame);
+            }
+
+            @Override
+            public void onRefusal(PeerId peer, String reason, boolean isLasting) {
+                receiver.onRefusal(peer, reason, isLasting);
+            }
+
+            @Override
+            public void onConnect(PeerId peer) {
+                receiver.onConnect(peer);
             }
 
             @Override
