@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +71,7 @@ final class Administration {
         try {
             return call.get().thenApply(members -> Reply.bulk(describe(members)));
         } catch (IllegalArgumentException e) {
-            throw new Refusal("ERR " + e.getMessage());
+            throw Refusal.of(e);
         }
     }
 
@@ -78,7 +79,7 @@ final class Administration {
         try {
             return PeerId.of(request.word(word).toUtf8());
         } catch (IllegalArgumentException e) {
-            throw new Refusal("ERR " + e.getMessage());
+            throw Refusal.of(e);
         }
     }
 
@@ -86,7 +87,7 @@ final class Administration {
     private static String describe(Membership members) {
         return members.members().entrySet().stream()
                 .map(member -> member.getKey() + " " + part(members, member.getKey()) + " "
-                        + member.getValue().address())
+                        + ForeignText.line(member.getValue().address()))
                 .map(String::stripTrailing)
                 .collect(Collectors.joining("\n"));
     }

@@ -11,14 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The functions of a replica that the server uses.
  *
  * @param nodeId the id of the replica
- * @param propose sends a command; the commands of one thread are applied in order
+ * @param propose sends a command that needs a version of the group; the commands of one thread are applied in order
  * @param query reads the state
+ * @param longestValueBytes returns a length that no stored value exceeds
  * @param batch runs an action and sends the commands and queries that it submits together
  * @param status returns the status of the replica
  * @param transfer hands leadership over to another replica
@@ -28,8 +30,9 @@ import java.util.function.Supplier;
  */
 record Backend(
         String nodeId,
-        Function<Bytes, CompletableFuture<Bytes>> propose,
+        BiFunction<Bytes, Integer, CompletableFuture<Bytes>> propose,
         BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
+        LongSupplier longestValueBytes,
         Consumer<Runnable> batch,
         Supplier<Status> status,
         Function<PeerId, CompletableFuture<Void>> transfer,

@@ -21,6 +21,10 @@ final class Expiries {
         return nextMillis;
     }
 
+    int size() {
+        return byKey.size();
+    }
+
     Bytes nextKey() {
         return byTime.first().key();
     }
@@ -30,12 +34,14 @@ final class Expiries {
         return millis == null ? OptionalLong.empty() : OptionalLong.of(millis.toLong());
     }
 
-    void put(Bytes key, long millis) {
-        remove(key);
+    /** Returns whether the key had a time. */
+    boolean put(Bytes key, long millis) {
+        boolean hadTime = remove(key);
         Bytes copy = Bytes.wrap(key.toArray());
         byKey.put(copy, Bytes.ofLong(millis));
         byTime.add(new Expiry(millis, copy));
         changed();
+        return hadTime;
     }
 
     /** Returns whether the key had a time. */

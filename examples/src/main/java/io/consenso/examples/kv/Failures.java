@@ -22,9 +22,9 @@ final class Failures {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (!(cause instanceof ConsensusException consensus)) {
             LOG.error("a request failed in a way it should not", cause);
-            return new Reply.Failure((isRead ? "ERR" : "UNKNOWN") + " internal error, see the server's log: " + cause);
+            return Reply.foreignError(isRead ? "ERR" : "UNKNOWN", "internal error, see the server's log: " + cause);
         }
-        return new Reply.Failure(prefix(consensus, isRead) + " " + consensus.getMessage());
+        return Reply.foreignError(prefix(consensus, isRead), String.valueOf(consensus.getMessage()));
     }
 
     private static String prefix(ConsensusException failure, boolean isRead) {
@@ -32,6 +32,7 @@ final class Failures {
             return "TRYAGAIN";
         } else if (failure instanceof ConsensusException.TooLarge
                 || failure instanceof ConsensusException.Rejected
+                || failure instanceof ConsensusException.NotSupported
                 || failure instanceof ConsensusException.ChangeRefused) {
             return "ERR";
         }

@@ -2,57 +2,80 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.Status;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /** The answer to INFO, in the format of Redis, with a section about the replica. */
 final class Info {
-    private static final Set<String> EVERYTHING = Set.of("all", "everything", "default");
+    private static final Set<String> EVERYTHING = Set.of("ALL", "EVERYTHING", "DEFAULT");
+    private static final int VALUE_LENGTH_MAX = 8_000;
 
     private Info() {}
 
     /**
      * Returns the requested sections.
      *
-     * @param digest the answer of the store to DIGEST, or null if there was none
+     * @param usage empty if the store has not answered
      */
-    static Reply render(Backend backend, Request request, @Nullable Reply digest) {
-        Set<String> wanted = request.words().stream()
-                .skip(1)
-                .map(word -> word.toUtf8().toLowerCase(Locale.ROOT))
-                .collect(Collectors.toSet());
-        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(EVERYTHING::contains);
+    static Reply render(Backend backend, ClientMemory clients, Request request, Optional<Usage> usage) {
         StringBuilder text = new StringBuilder();
-        sections(backend, digest).forEach((name, fields) -> {
-            if (all || wanted.contains(name.toLowerCase(Locale.ROOT))) {
+        sections(backend, clients, usage).forEach((name, fields) -> {
+            if (isWanted(name.toUpperCase(Locale.ROOT), request)) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(name).append("\r\n");
-                fields.forEach((key, value) ->
-                        text.append(key).append(':').append(value).append("\r\n"));
+                fields.forEach((key, value) -> text.append(key)
+                        .append(':')
+                        .append(ForeignText.line(value.toString(), VALUE_LENGTH_MAX))
+                        .append("\r\n"));
             }
         });
-        return Reply.bulk(text.toString());
+        return new Reply.Text(text.toString());
     }
 
-    private static Map<String, Map<String, Object>> sections(Backend backend, @Nullable Reply digest) {
+    private static boolean isWanted(String section, Request request) {
+        return request.size() == 1
+                || IntStream.range(1, request.size())
+                        .mapToObj(request::option)
+                        .anyMatch(word -> word.equals(section) || EVERYTHING.contains(word));
+    }
+
+    private static Map<String, Map<String, Object>> sections(
+            Backend backend, ClientMemory clients, Optional<Usage> usage) {
         Map<String, Object> server = new LinkedHashMap<>();
         server.put("redis_version", Session.REDIS_VERSION);
         server.put("redis_mode", "standalone");
         server.put("process_id", ProcessHandle.current().pid());
+        Map<String, Object> connections = new LinkedHashMap<>();
+        connections.put("connected_clients", clients.connections());
+        connections.put("maxclients", clients.connectionsMax());
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
         sections.put("Server", server);
-        sections.put("Consenso", consenso(backend, digest));
-        sections.put("Keyspace", keyspace(digest));
+        sections.put("Clients", connections);
+        sections.put("Memory", memory(clients, usage));
+        sections.put("Consenso", consenso(backend, usage));
+        sections.put("Keyspace", usage.map(Info::keyspace).orElse(Map.of()));
         return sections;
     }
 
-    private static Map<String, Object> consenso(Backend backend, @Nullable Reply digest) {
+    private static Map<String, Object> memory(ClientMemory clients, Optional<Usage> usage) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        usage.ifPresent(known -> {
+            fields.put("used_memory", known.bytes());
+            fields.put("maxmemory", Long.toUnsignedString(known.bytesMax()));
+        });
+        fields.put("maxmemory_policy", "noeviction");
+        fields.put("mem_clients_normal", clients.lentBytes());
+        return fields;
+    }
+
+    private static Map<String, Object> consenso(Backend backend, Optional<Usage> usage) {
         Status status = backend.status().get();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", backend.nodeId());
@@ -73,10 +96,10 @@ final class Info {
         fields.put("frames_dropped", status.framesDropped());
         latency(fields, "fsync", status.fsync());
         latency(fields, "apply", status.apply());
-        List<Long> parts = numbers(digest);
         fields.put(
                 "state_digest",
-                parts.isEmpty() ? "unavailable" : String.format(Locale.ROOT, "%016x@%d", parts.get(0), parts.get(1)));
+                usage.map(known -> String.format(Locale.ROOT, "%016x@%d", known.digest(), known.index()))
+                        .orElse("unavailable"));
         fields.put("fault", status.fault().map(Throwable::toString).orElse(""));
         return fields;
     }
@@ -88,18 +111,10 @@ final class Info {
         fields.put(name + "_max_micros", latency.maxMicros());
     }
 
-    private static Map<String, Object> keyspace(@Nullable Reply digest) {
-        List<Long> parts = numbers(digest);
-        return parts.isEmpty() || parts.get(2) == 0 ? Map.of() : Map.of("db0", "keys=" + parts.get(2));
-    }
-
-    private static List<Long> numbers(@Nullable Reply digest) {
-        if (!(digest instanceof Reply.Array array)) {
-            return List.of();
-        }
-        return array.items().stream()
-                .map(item -> item instanceof Reply.Int number ? number.value() : 0L)
-                .toList();
+    private static Map<String, Object> keyspace(Usage usage) {
+        return usage.keys() == 0
+                ? Map.of()
+                : Map.of("db0", "keys=" + usage.keys() + ",expires=" + usage.expiring() + ",avg_ttl=0");
     }
 
     private static String names(Set<PeerId> peers) {

@@ -5,7 +5,6 @@ package io.consenso.examples.kv;
 import io.consenso.Bytes;
 import io.consenso.examples.kv.RequestReader.ProtocolViolation;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,11 +15,11 @@ final class InlineWords {
     private final byte[] line;
     private int at;
 
-    private InlineWords(String line) {
-        this.line = line.getBytes(StandardCharsets.UTF_8);
+    private InlineWords(byte[] line) {
+        this.line = line;
     }
 
-    static List<Bytes> split(String line) throws ProtocolViolation {
+    static List<Bytes> split(byte[] line) throws ProtocolViolation {
         return new InlineWords(line).words();
     }
 
@@ -39,13 +38,13 @@ final class InlineWords {
 
     private Bytes word() throws ProtocolViolation {
         ByteArrayOutputStream word = new ByteArrayOutputStream();
-        while (at < line.length && !isBlank(line[at])) {
+        while (at < line.length && !endsWord(line[at])) {
             byte next = line[at++];
             if (next == '"' || next == '\'') {
                 quoted(next, word);
-            } else {
-                word.write(next);
+                break;
             }
+            word.write(next);
         }
         return Bytes.wrap(word.toByteArray());
     }
@@ -85,7 +84,11 @@ final class InlineWords {
         };
     }
 
-    private static boolean isBlank(byte b) {
+    private static boolean endsWord(byte b) {
+        return b == ' ' || b == '\t' || b == '\r' || b == '\n';
+    }
+
+    static boolean isBlank(byte b) {
         return b == ' ' || (b >= '\t' && b <= '\r');
     }
 }

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * A command or query of the store, encoded as {@link Fields}. The tag is the operation.
@@ -14,10 +15,6 @@ import java.util.Map;
  * @param args its arguments, as {@link Op} lists them
  */
 record KvCommand(Op op, List<Bytes> args) {
-    KvCommand {
-        args = List.copyOf(args);
-    }
-
     KvCommand(Op op, Bytes... args) {
         this(op, List.of(args));
     }
@@ -40,6 +37,10 @@ record KvCommand(Op op, List<Bytes> args) {
         KEYS(7, true),
         /** pattern, cursor, count. */
         SCAN(8, true),
+        /** a {@link Reply#size}, another query. Returns its answer, or {@link Reply.TooLong} if that is larger. */
+        WITHIN(9, true, 2),
+        /** No arguments. Returns the {@link Usage}. */
+        USAGE(10, true, 2),
         /** key, value; then an optional {@link SetMode} and the expected value. */
         SET(32, false),
         /** key, value. */
@@ -65,7 +66,15 @@ record KvCommand(Op op, List<Bytes> args) {
         /** key, milliseconds per unit of the result. A command, because a query does not know the time. */
         TTL(43, false),
         /** No arguments. Only advances the time. */
-        TICK(44, false);
+        TICK(44, false),
+        /** key, milliseconds to live, a byte with the bits of {@link ExpireIf}. */
+        EXPIRE_IF(45, false, 2),
+        /** bytes; see {@link MemoryLimit#set}. */
+        LIMIT(46, false, 2),
+        /** bytes; see {@link MemoryLimit#setByOption}. */
+        LIMIT_BY_OPTION(47, false, 2),
+        /** bytes; see {@link MemoryLimit#setByDefault}. */
+        LIMIT_BY_DEFAULT(48, false, 2);
 
         private static final Map<Integer, Op> BY_TAG = new HashMap<>();
 
@@ -77,10 +86,29 @@ record KvCommand(Op op, List<Bytes> args) {
 
         private final int tag;
         private final boolean isRead;
+        private final int version;
 
         Op(int tag, boolean isRead) {
+            this(tag, isRead, 1);
+        }
+
+        Op(int tag, boolean isRead, int version) {
             this.tag = tag;
             this.isRead = isRead;
+            this.version = version;
+        }
+
+        /** Returns the version that the group needs for this operation in its log. */
+        int version() {
+            return version;
+        }
+
+        /** Returns whether a full store refuses the operation. */
+        boolean needsMemory() {
+            return switch (this) {
+                case SET, SET_EXPIRING, SETNX, INCRBY, APPEND, MSET -> true;
+                default -> false;
+            };
         }
 
         boolean isRead() {
@@ -134,6 +162,47 @@ record KvCommand(Op op, List<Bytes> args) {
         static SetMode decode(Bytes bytes) {
             return new SetMode(Condition.of(bytes.get(0)), bytes.get(1) == 1);
         }
+    }
+
+    /** The options of EXPIRE. */
+    enum ExpireIf {
+        NX(1),
+        XX(2),
+        GT(4),
+        LT(8);
+
+        private final int bit;
+
+        ExpireIf(int bit) {
+            this.bit = bit;
+        }
+
+        int bit() {
+            return bit;
+        }
+
+        boolean isIn(int bits) {
+            return (bits & bit) != 0;
+        }
+
+        /** Returns whether all options allow the new time. A key without a time lives longer than any other. */
+        static boolean allow(int bits, OptionalLong old, long next) {
+            return old.isEmpty()
+                    ? !XX.isIn(bits) && !GT.isIn(bits)
+                    : !NX.isIn(bits)
+                            && (!GT.isIn(bits) || next > old.getAsLong())
+                            && (!LT.isIn(bits) || next < old.getAsLong());
+        }
+    }
+
+    /** Returns how many stored values the reply can contain, unless it is a list of keys. */
+    int valuesInReply() {
+        return switch (op) {
+            case GET, GETDEL, MGET -> args.size();
+            case SET -> args.size() > 2 && SetMode.decode(arg(2)).repliesOld() ? 1 : 0;
+            case SET_EXPIRING -> SetMode.decode(arg(3)).repliesOld() ? 1 : 0;
+            default -> 0;
+        };
     }
 
     Bytes encode() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -10,6 +11,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory;
 import io.consenso.examples.HostPort;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class KvNode implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
     private static final String CLUSTER = "kv";
+    private static final int HALT_LENGTH_MAX = 4_000;
     static final String GROUP = "kv";
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -61,6 +65,8 @@ final class KvNode implements Closeable {
      * @param replaceLostStorage whether the node may start with an empty directory after its data was lost
      * @param join whether the node joins an existing cluster, with only its own address among the peers
      * @param isSwitched whether standard input can cut the node off from the others
+     * @param node the limits of the node; its Redis clients get half of the connections
+     * @param maxMemory the limit on the size of the store that this node sets when it leads; 0 for no limit
      */
     record Settings(
             NettyOptions network,
@@ -75,11 +81,31 @@ final class KvNode implements Closeable {
             List<String> witnesses,
             boolean replaceLostStorage,
             boolean join,
-            boolean isSwitched) {
+            boolean isSwitched,
+            NodeOptions node,
+            OptionalLong maxMemory) {
         Settings {
-
             formWithout = List.copyOf(formWithout);
             witnesses = List.copyOf(witnesses);
+        }
+
+        /** Creates settings with the default limits. */
+        Settings(
+                NettyOptions network,
+                InetSocketAddress resp,
+                Optional<InetSocketAddress> http,
+                Path data,
+                EngineFactory<?> engine,
+                ReadMode reads,
+                ReplicaOptions replica,
+                RocksOptions storage,
+                List<String> formWithout,
+                List<String> witnesses,
+                boolean replaceLostStorage,
+                boolean join,
+                boolean isSwitched) {
+            this(network, resp, http, data, engine, reads, replica, storage, formWithout, witnesses,
+                    replaceLostStorage, join, isSwitched, NodeOptions.defaults(), OptionalLong.empty());
         }
     }
 
@@ -96,7 +122,12 @@ final class KvNode implements Closeable {
 
     private void startParts(Settings settings) throws IOException {
         Files.createDirectories(settings.data());
-        Node node = opened(open(settings.network(), settings.data(), settings.storage(), settings.isSwitched()));
+        int connections = settings.node().connectionsMax();
+        ClientMemory clients = ClientMemory.ofHeap(Math.max(1, connections / 2));
+        NodeOptions limits = settings.node().toBuilder()
+                .connectionsMax(connections - connections / 2)
+                .build();
+        Node node = opened(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
         KvStore store = new KvStore();
         Replica.Builder builder = node.replica(GROUP);
         if (settings.join()) {
@@ -118,23 +149,24 @@ final class KvNode implements Closeable {
                 node.self().value(),
                 replica::propose,
                 replica::query,
+                store::longestValueBytes,
                 replica::batch,
                 replica::status,
                 replica::transferLeadership,
                 replica::changeMembership,
                 replica::forceMembership,
                 replica::replaceStorage);
-        opened(new ExpiryTimer(replica, store));
+        opened(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
             opened(Monitoring.serve(HostPort.resolved(settings.http().get()), replica, node.self()));
         }
-        opened(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads()));
+        opened(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
     }
 
     static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {
         Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
         if (!all.containsKey(id)) {
-            throw new IllegalArgumentException("--id " + id + " is not among --peers " + HostPort.showPeers(all));
+            throw new IllegalArgumentException("--id " + ForeignText.line(id) + " is not among --peers " + HostPort.showPeers(all));
         }
         Map<PeerId, InetSocketAddress> byId = new HashMap<>();
         all.forEach((name, address) -> byId.put(PeerId.of(name), address));
@@ -146,12 +178,17 @@ final class KvNode implements Closeable {
         return RocksOptions.builder().cluster(CLUSTER);
     }
 
-    /** Opens the storage first, because its message is clear if the node already runs. */
     static Node open(NettyOptions network, Path data, RocksOptions options, boolean isSwitched) throws IOException {
+        return open(network, data, options, NodeOptions.defaults(), isSwitched);
+    }
+
+    /** Opens the storage first, because its message is clear if the node already runs. */
+    private static Node open(NettyOptions network, Path data, RocksOptions options, NodeOptions limits, boolean isSwitched)
+            throws IOException {
         Storage storage = RocksStorage.at(data, options).open(network.self());
         try {
             Transport transport = NettyTransport.bind(network);
-            return Node.start(isSwitched ? SwitchedTransport.around(transport) : transport, opening -> storage);
+            return Node.start(isSwitched ? SwitchedTransport.around(transport) : transport, opening -> storage, limits);
         } catch (Throwable t) {
             storage.close();
             throw t;
@@ -193,7 +230,7 @@ final class KvNode implements Closeable {
 
         @Override
         public void onMembership(Membership members) {
-            LOG.info("{}: the members are {}{}", self, members, members.contains(self) ? "" : ", without this node");
+            LOG.info("{}: the members are {}{}", self, ForeignText.line(members.toString()), members.contains(self) ? "" : ", without this node");
         }
 
         @Override
@@ -209,7 +246,8 @@ final class KvNode implements Closeable {
         public void onHalted(Throwable cause) {
             // The replica has logged the details. This line is for a user who started the node by hand.
             System.err.println("kv: halted: "
-                    + String.valueOf(cause.getMessage()).replace("replaceLostStorage", "--replace-lost-storage"));
+                    + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX)
+                            .replace("replaceLostStorage", "--replace-lost-storage"));
             // Exit on another thread: closing waits for the thread that calls this listener.
             new Thread(() -> System.exit(1), "halted").start();
         }

@@ -3,6 +3,7 @@
 package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
+import io.consenso.examples.kv.KvCommand.ExpireIf;
 import io.consenso.examples.kv.KvCommand.Op;
 import io.consenso.examples.kv.KvCommand.SetMode;
 import io.consenso.examples.kv.KvCommand.SetMode.Condition;
@@ -13,7 +14,9 @@ import java.util.Locale;
 final class KvRequests {
     private static final int ASSIGNMENT_WORDS = 3;
     private static final int SCAN_COUNT = 10;
-    private static final long MILLIS_MAX = Long.MAX_VALUE / 2;
+
+    /** The time of the log, to which the store adds a time to live, may be this far ahead of the clock. */
+    private static final long CLOCK_MARGIN_MILLIS = 86_400_000;
 
     private KvRequests() {}
 
@@ -37,11 +40,10 @@ final class KvRequests {
             case DECRBY -> increment(args.get(0), negated(number(args.get(1))));
             case APPEND -> new KvCommand(Op.APPEND, args);
             case MSET -> setAll(args);
-            case FLUSHALL -> flush(request);
+            case FLUSHALL, FLUSHDB -> flush(request);
             case KEYS -> new KvCommand(Op.KEYS, args);
             case SCAN -> scan(request);
-            case EXPIRE, PEXPIRE ->
-                new KvCommand(Op.EXPIRE, args.get(0), Bytes.ofLong(millis(request, 2, verb == Verb.EXPIRE)));
+            case EXPIRE, PEXPIRE -> expire(request, verb == Verb.EXPIRE);
             case PERSIST -> new KvCommand(Op.PERSIST, args);
             case TTL, PTTL -> new KvCommand(Op.TTL, args.get(0), Bytes.ofLong(verb == Verb.TTL ? 1_000 : 1));
             case PING,
@@ -69,22 +71,25 @@ final class KvRequests {
         Condition condition = Condition.ALWAYS;
         boolean repliesOld = false;
         Bytes expected = Bytes.EMPTY;
-        long millis = 0;
+        String unit = "";
+        int timeAt = 0;
         for (int i = ASSIGNMENT_WORDS; i < request.size(); i++) {
-            String option = request.upper(i);
+            String option = request.option(i);
             if (option.equals("GET")) {
                 repliesOld = true;
-            } else if (millis == 0 && (option.equals("EX") || option.equals("PX"))) {
-                millis = millis(request, ++i, option.equals("EX"));
-                if (millis <= 0) {
-                    throw invalidTime(request);
-                }
+            } else if ((option.equals("EX") || option.equals("PX")) && (timeAt == 0 || option.equals(unit))) {
+                unit = option;
+                timeAt = ++i;
             } else if (condition == Condition.ALWAYS || condition == condition(option)) {
                 condition = condition(option);
                 expected = condition == Condition.EQUAL ? argument(request, ++i) : expected;
             } else {
                 throw Refusal.syntax();
             }
+        }
+        long millis = timeAt == 0 ? 0 : millis(request, timeAt, unit.equals("EX"));
+        if (timeAt > 0 && millis == 0) {
+            throw invalidTime(request);
         }
         Bytes mode = new SetMode(condition, repliesOld).encode();
         return millis == 0
@@ -100,13 +105,36 @@ final class KvRequests {
         return request.word(position);
     }
 
+    private static KvCommand expire(Request request, boolean isInSeconds) throws Refusal {
+        int bits = 0;
+        for (int i = ASSIGNMENT_WORDS; i < request.size(); i++) {
+            try {
+                bits |= ExpireIf.valueOf(request.option(i)).bit();
+            } catch (IllegalArgumentException e) {
+                throw new Refusal("ERR Unsupported option " + request.text(i).replaceFirst("[\r\n]+\\z", ""));
+            }
+        }
+        if (ExpireIf.NX.isIn(bits) && bits != ExpireIf.NX.bit()) {
+            throw new Refusal("ERR NX and XX, GT or LT options at the same time are not compatible");
+        }
+        if (ExpireIf.GT.isIn(bits) && ExpireIf.LT.isIn(bits)) {
+            throw new Refusal("ERR GT and LT options at the same time are not compatible");
+        }
+        Bytes millis = Bytes.ofLong(millis(request, 2, isInSeconds));
+        return bits == 0
+                ? new KvCommand(Op.EXPIRE, request.word(1), millis)
+                : new KvCommand(Op.EXPIRE_IF, request.word(1), millis, Bytes.of((byte) bits));
+    }
+
+    /** Returns a time to live; 0 if it is negative. */
     private static long millis(Request request, int position, boolean isInSeconds) throws Refusal {
         long unit = isInSeconds ? 1_000 : 1;
-        long time = Math.max(0, number(argument(request, position)));
-        if (time > MILLIS_MAX / unit) {
+        long time = number(argument(request, position));
+        long millisMax = Long.MAX_VALUE - System.currentTimeMillis();
+        if (time > millisMax / unit || time < Long.MIN_VALUE / unit) {
             throw invalidTime(request);
         }
-        return time * unit;
+        return Math.max(0, Math.min(time * unit, millisMax - CLOCK_MARGIN_MILLIS));
     }
 
     private static Refusal invalidTime(Request request) {
@@ -114,21 +142,21 @@ final class KvRequests {
     }
 
     private static KvCommand scan(Request request) throws Refusal {
-        Long cursor = Decimal.parse(request.word(1));
-        if (cursor == null || cursor < 0) {
+        Long cursor = Decimal.parseCursor(request.text(1));
+        if (cursor == null) {
             throw new Refusal("ERR invalid cursor");
         }
         Bytes pattern = Bytes.ofUtf8("*");
         long count = SCAN_COUNT;
         for (int i = 2; i < request.size(); i += 2) {
-            switch (request.upper(i)) {
+            switch (request.option(i)) {
                 case "MATCH" -> pattern = argument(request, i + 1);
                 case "COUNT" -> count = number(argument(request, i + 1));
                 default -> throw Refusal.syntax();
             }
-        }
-        if (count < 1) {
-            throw Refusal.syntax();
+            if (count < 1) {
+                throw Refusal.syntax();
+            }
         }
         return new KvCommand(Op.SCAN, pattern, Bytes.ofLong(cursor), Bytes.ofLong(count));
     }
@@ -174,7 +202,7 @@ final class KvRequests {
 
     private static KvCommand flush(Request request) throws Refusal {
         boolean plain = request.size() == 1;
-        if (!plain && (request.size() > 2 || !List.of("ASYNC", "SYNC").contains(request.upper(1)))) {
+        if (!plain && (request.size() > 2 || !List.of("ASYNC", "SYNC").contains(request.option(1)))) {
             throw Refusal.syntax();
         }
         return new KvCommand(Op.FLUSHALL);

@@ -5,6 +5,8 @@ package io.consenso.examples.kv;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
+import io.consenso.examples.kv.KvCommand.ExpireIf;
+import io.consenso.examples.kv.KvCommand.Op;
 import io.consenso.examples.kv.KvCommand.SetMode;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,12 +15,13 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine: a map from byte strings to byte strings. Its commands return the same results as those of Redis.
  *
- * <p>Four rules for your own state machine:
+ * <p>Five rules for your own state machine:
  *
  * <ol>
  *   <li><b>Refuse a command with a reply.</b> Every replica returns the same "not an integer".
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Capture snapshots quickly.</b> {@link SnapshotMap} does it in constant time. It is written while further
  *       commands are applied.
  *   <li><b>Use the time of the log, not a clock.</b> Keys expire before the same command on every replica.
+ *   <li><b>Bound the state and the replies.</b> Every replica holds them. The {@link MemoryLimit} is part of the state,
+ *       because replicas that asked their own heaps would differ.
  * </ol>
  *
  * <p>The store also keeps a digest of its content, the sum of one hash for each pair, and the index of the last
@@ -36,15 +41,36 @@ public final class KvStore implements StateMachine {
     /** The longest value in bytes. */
     static final int VALUE_BYTES_MAX = 4 << 20;
 
+    /** The longest command: the longest request, with the lengths of its words. Also the longest reply to one. */
+    static final int COMMAND_BYTES_MAX = VALUE_BYTES_MAX + (1 << 20);
+
+    /** The longest answer to a query. It may depend on the heap, because a query changes nothing. */
+    static final long ANSWER_BYTES_MAX =
+            Math.max(COMMAND_BYTES_MAX, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
+
+    /** The newest version of the commands. Version 2 adds the limit on the size, and the options of EXPIRE. */
+    static final int VERSION = 2;
+
     private static final int SNAPSHOT_FORMAT = 1;
     private static final int FORMAT_WITH_EXPIRIES = 2;
+    private static final int FORMAT_WITH_LIMIT = 3;
+    private static final Reply NOT_A_COMMAND = Reply.error("not a command of this store");
+    private static final Reply FULL = new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
     private static final Reply NOT_AN_INTEGER = Reply.error("value is not an integer or out of range");
 
     private final SnapshotMap map = new SnapshotMap();
     private final Expiries expiries = new Expiries();
+    private final MemoryLimit limit = new MemoryLimit();
+    private final LongestValue longest = new LongestValue();
+    private volatile int version = 1;
     private long digest;
     private long lastIndex;
     private long nowMillis;
+
+    @Override
+    public void versionRaised(int raised) {
+        version = raised;
+    }
 
     @Override
     public Bytes apply(Command command) {
@@ -53,12 +79,29 @@ public final class KvStore implements StateMachine {
         while (expiries.nextMillis() <= nowMillis) {
             remove(expiries.nextKey());
         }
-        return run(command.payload(), true).encode();
+        try {
+            KvCommand decoded = KvCommand.decode(command.payload());
+            // Until the version rises, a member with an earlier build may apply this command, too.
+            return within(COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
+                    .encode();
+        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException | ArithmeticException malformed) {
+            return NOT_A_COMMAND.encode();
+        }
     }
 
     @Override
     public Bytes query(Bytes query) {
-        return run(query, false).encode();
+        try {
+            KvCommand decoded = KvCommand.decode(query);
+            if (decoded.op() != Op.WITHIN) {
+                return read(decoded).encode();
+            }
+            Reply answer = read(KvCommand.decode(decoded.arg(1)));
+            long size = answer.size();
+            return (size <= decoded.arg(0).toLong() ? answer : new Reply.TooLong(size)).encode();
+        } catch (IndexOutOfBoundsException | IllegalStateException malformed) {
+            return NOT_A_COMMAND.encode();
+        }
     }
 
     /** Returns when the next key expires. It stays until a command with this time arrives. Any thread. */
@@ -66,15 +109,35 @@ public final class KvStore implements StateMachine {
         return expiries.nextMillis();
     }
 
-    private Reply run(Bytes encoded, boolean mayWrite) {
-        KvCommand command;
-        try {
-            command = KvCommand.decode(encoded);
-        } catch (IndexOutOfBoundsException e) {
-            return Reply.error("not a command of this store");
-        }
-        if (!mayWrite && !command.op().isRead()) {
-            return Reply.error("a query must not write");
+    /** Returns a length that no value exceeds. Any thread. */
+    long longestValueBytes() {
+        return longest.bytes();
+    }
+
+    /** Returns the version of the group. Any thread. */
+    int version() {
+        return version;
+    }
+
+    /** Any thread. */
+    MemoryLimit.Setting limit() {
+        return limit.setting();
+    }
+
+    private Reply read(KvCommand query) {
+        return query.op().isRead() ? within(ANSWER_BYTES_MAX, run(query)) : Reply.error("a query must not write");
+    }
+
+    /** Refuses a long list before it is encoded. Until then, it only refers to the stored keys and values. */
+    private static Reply within(long bytesMax, Reply reply) {
+        return reply instanceof Reply.Array && reply.size() > bytesMax
+                ? Reply.error("reply longer than " + bytesMax + " bytes; ask for fewer keys at a time")
+                : reply;
+    }
+
+    private Reply run(KvCommand command) {
+        if (command.op().needsMemory() && limit.isExceeded()) {
+            return FULL;
         }
         return switch (command.op()) {
             case GET -> bulkOrNil(map.get(command.arg(0)));
@@ -83,14 +146,13 @@ public final class KvStore implements StateMachine {
                         .filter(key -> map.get(key) != null)
                         .count());
             case STRLEN -> new Reply.Int(valueOrEmpty(command.arg(0)).length());
-            case MGET ->
-                new Reply.Array(command.args().stream()
-                        .map(key -> bulkOrNil(map.get(key)))
-                        .toList());
+            case MGET -> getAll(command.args());
             case DBSIZE -> new Reply.Int(map.size());
             case DIGEST ->
                 new Reply.Array(List.of(new Reply.Int(digest), new Reply.Int(lastIndex), new Reply.Int(map.size())));
-            case KEYS -> scan(command.arg(0), 0, Long.MAX_VALUE).items().get(1);
+            case USAGE -> usage().toReply();
+            case WITHIN -> NOT_A_COMMAND;
+            case KEYS -> keys(command.arg(0));
             case SCAN ->
                 scan(command.arg(0), command.arg(1).toLong(), command.arg(2).toLong());
             case SET -> set(command.args(), 0);
@@ -98,8 +160,9 @@ public final class KvStore implements StateMachine {
                 set(
                         command.args().subList(1, command.args().size()),
                         command.arg(0).toLong());
-            case EXPIRE -> expire(command.arg(0), command.arg(1).toLong());
-            case PERSIST -> new Reply.Int(expiries.remove(command.arg(0)) ? 1 : 0);
+            case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0);
+            case EXPIRE_IF -> expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0));
+            case PERSIST -> new Reply.Int(persist(command.arg(0)) ? 1 : 0);
             case TTL -> timeToLive(command.arg(0), command.arg(1).toLong());
             case TICK -> Reply.Status.OK;
             case SETNX -> setIfAbsent(command.arg(0), command.arg(1));
@@ -112,29 +175,79 @@ public final class KvStore implements StateMachine {
             case APPEND -> append(command.arg(0), command.arg(1));
             case MSET -> setAll(command.args());
             case FLUSHALL -> flush();
+            case LIMIT -> setLimit(limit::set, command);
+            case LIMIT_BY_OPTION -> setLimit(limit::setByOption, command);
+            case LIMIT_BY_DEFAULT -> setLimit(limit::setByDefault, command);
         };
     }
 
-    private Reply.Array scan(Bytes pattern, long cursor, long count) {
+    private static Reply setLimit(LongConsumer setter, KvCommand command) {
+        setter.accept(command.arg(0).toLong());
+        return Reply.Status.OK;
+    }
+
+    private Usage usage() {
+        long bytesMax = limit.setting().bytes().orElse(0);
+        return new Usage(digest, lastIndex, map.size(), expiries.size(), limit.usedBytes(), bytesMax);
+    }
+
+    private Reply getAll(List<Bytes> keys) {
+        if (keys.size() > RequestReader.WORDS_MAX) {
+            return NOT_A_COMMAND;
+        }
+        return new Reply.Array(keys.stream().map(key -> bulkOrNil(map.get(key))).toList());
+    }
+
+    private Reply keys(Bytes pattern) {
+        Reply page = scan(pattern, 0, Long.MAX_VALUE);
+        return page instanceof Reply.Array array ? array.items().get(1) : page;
+    }
+
+    private Reply scan(Bytes pattern, long cursor, long count) {
         List<Bytes> keys = new ArrayList<>();
         long next = map.scan(cursor, count, keys);
-        List<Reply> found = keys.stream()
-                .filter(new Glob(pattern)::matches)
-                .<Reply>map(Reply.Bulk::new)
-                .toList();
+        Glob glob = new Glob(pattern);
+        List<Reply> found = new ArrayList<>();
+        try {
+            for (Bytes key : keys) {
+                if (glob.matches(key)) {
+                    found.add(new Reply.Bulk(key));
+                }
+            }
+        } catch (Refusal tooSlow) {
+            return tooSlow.reply();
+        }
         return new Reply.Array(List.of(Reply.bulk(Long.toString(next)), new Reply.Array(found)));
     }
 
-    private Reply expire(Bytes key, long millis) {
-        if (map.get(key) == null) {
+    private Reply expire(Bytes key, long millis, int conditions) {
+        OptionalLong old = expiries.of(key);
+        if (map.get(key) == null || !ExpireIf.allow(conditions, old, nowMillis + millis)) {
             return new Reply.Int(0);
         }
-        if (millis > 0) {
-            expiries.put(key, nowMillis + millis);
-        } else {
+        if (millis <= 0) {
             remove(key);
+        } else if (old.isPresent() || limit.admitsExpiry(key)) {
+            expireAt(key, nowMillis + millis);
+        } else {
+            return FULL;
         }
         return new Reply.Int(1);
+    }
+
+    private void expireAt(Bytes key, long millis) {
+        if (!expiries.put(key, millis)) {
+            limit.count(MemoryLimit.ofExpiry(key));
+        }
+    }
+
+    /** Returns whether the key had a time to live. */
+    private boolean persist(Bytes key) {
+        boolean hadTime = expiries.remove(key);
+        if (hadTime) {
+            limit.count(-MemoryLimit.ofExpiry(key));
+        }
+        return hadTime;
     }
 
     private Reply timeToLive(Bytes key, long unitMillis) {
@@ -149,9 +262,9 @@ public final class KvStore implements StateMachine {
     private void replace(Bytes key, Bytes value, long millis) {
         put(key, value);
         if (millis > 0) {
-            expiries.put(key, nowMillis + millis);
+            expireAt(key, nowMillis + millis);
         } else {
-            expiries.remove(key);
+            persist(key);
         }
     }
 
@@ -219,6 +332,8 @@ public final class KvStore implements StateMachine {
     private Reply flush() {
         map.clear();
         expiries.clear();
+        longest.clear();
+        limit.count(-limit.usedBytes());
         digest = 0;
         return Reply.Status.OK;
     }
@@ -236,31 +351,49 @@ public final class KvStore implements StateMachine {
         Bytes keyCopy = Bytes.wrap(key.toArray());
         Bytes valueCopy = Bytes.wrap(value.toArray());
         Bytes old = map.put(keyCopy, valueCopy);
-        digest += Hash64.ofPair(key, value) - (old == null ? 0 : Hash64.ofPair(key, old));
+        digest += Hash64.ofPair(key, value);
+        limit.count(MemoryLimit.ofPair(key, value));
+        longest.add(value.length());
+        uncount(key, old);
     }
 
     private @Nullable Bytes remove(Bytes key) {
         Bytes old = map.remove(key);
-        expiries.remove(key);
-        digest -= old == null ? 0 : Hash64.ofPair(key, old);
+        persist(key);
+        uncount(key, old);
         return old;
+    }
+
+    private void uncount(Bytes key, @Nullable Bytes old) {
+        if (old != null) {
+            digest -= Hash64.ofPair(key, old);
+            limit.count(-MemoryLimit.ofPair(key, old));
+            longest.remove(old.length());
+        }
     }
 
     @Override
     public Snapshot snapshot() {
         SnapshotMap.Capture content = map.capture();
         SnapshotMap.Capture times = expiries.capture();
+        MemoryLimit.Setting setting = limit.setting();
         long capturedDigest = digest;
         long capturedIndex = lastIndex;
+        // The oldest format that holds the state, for earlier builds. Only a group of version 2 can have a limit.
+        int format = setting.bytes().isPresent()
+                ? FORMAT_WITH_LIMIT
+                : times.size() > 0 ? FORMAT_WITH_EXPIRIES : SNAPSHOT_FORMAT;
         return stream -> {
             DataOutputStream out = new DataOutputStream(stream);
-            // Earlier builds can read the snapshot as long as no key expires.
-            out.writeInt(times.size() == 0 ? SNAPSHOT_FORMAT : FORMAT_WITH_EXPIRIES);
+            out.writeInt(format);
             out.writeLong(capturedIndex);
             out.writeLong(capturedDigest);
             writePairs(out, content);
-            if (times.size() > 0) {
+            if (format >= FORMAT_WITH_EXPIRIES) {
                 writePairs(out, times);
+            }
+            if (format >= FORMAT_WITH_LIMIT) {
+                setting.writeTo(out);
             }
             out.flush();
         };
@@ -270,8 +403,8 @@ public final class KvStore implements StateMachine {
     public void restore(InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
         int format = in.readInt();
-        if (format != SNAPSHOT_FORMAT && format != FORMAT_WITH_EXPIRIES) {
-            throw new IOException("snapshot of format " + format + ", this store reads up to " + FORMAT_WITH_EXPIRIES);
+        if (format < SNAPSHOT_FORMAT || format > FORMAT_WITH_LIMIT) {
+            throw new IOException("snapshot of format " + format + ", this store reads up to " + FORMAT_WITH_LIMIT);
         }
         flush();
         lastIndex = in.readLong();
@@ -280,9 +413,14 @@ public final class KvStore implements StateMachine {
         for (int i = 0; i < size; i++) {
             put(readBytes(in), readBytes(in));
         }
-        for (int left = format == FORMAT_WITH_EXPIRIES ? in.readInt() : 0; left > 0; left--) {
-            expiries.put(readBytes(in), readBytes(in).toLong());
+        for (int left = format >= FORMAT_WITH_EXPIRIES ? in.readInt() : 0; left > 0; left--) {
+            Bytes key = readBytes(in);
+            if (in.readInt() != Long.BYTES) {
+                throw new IOException("the snapshot has an invalid time");
+            }
+            expireAt(key, in.readLong());
         }
+        limit.restore(format >= FORMAT_WITH_LIMIT ? MemoryLimit.Setting.readFrom(in) : MemoryLimit.Setting.NONE);
         if (digest != expectedDigest) {
             throw new IOException("the content of the snapshot does not match its digest");
         }
@@ -302,7 +440,11 @@ public final class KvStore implements StateMachine {
     }
 
     private static Bytes readBytes(DataInputStream in) throws IOException {
-        byte[] array = new byte[in.readInt()];
+        int length = in.readInt();
+        if (length < 0 || length > COMMAND_BYTES_MAX) {
+            throw new IOException("the snapshot has a key or value of " + length + " bytes");
+        }
+        byte[] array = new byte[length];
         in.readFully(array);
         return Bytes.wrap(array);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.ForeignText;
+
 /** Thrown for an invalid request. The server answers with the message. */
 final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
@@ -21,6 +23,15 @@ final class Refusal extends Exception {
 
     static Refusal notAnInteger() {
         return new Refusal("ERR value is not an integer or out of range");
+    }
+
+    static Refusal unknownSubcommand(Request request) {
+        return new Refusal("ERR unknown subcommand '" + request.text(1) + "'. Try " + request.name() + " HELP.");
+    }
+
+    /** Returns an error whose message may contain any text. */
+    static Refusal of(IllegalArgumentException cause) {
+        return new Refusal(Reply.foreignError("ERR", ForeignText.reason(cause)).text());
     }
 
     Reply reply() {

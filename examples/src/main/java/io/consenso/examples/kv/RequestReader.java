@@ -4,120 +4,209 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.MessageToMessageDecoder;
-import io.netty.handler.codec.redis.ArrayHeaderRedisMessage;
-import io.netty.handler.codec.redis.BulkStringHeaderRedisMessage;
-import io.netty.handler.codec.redis.BulkStringRedisContent;
-import io.netty.handler.codec.redis.FullBulkStringRedisMessage;
-import io.netty.handler.codec.redis.InlineCommandRedisMessage;
-import io.netty.handler.codec.redis.LastBulkStringRedisContent;
-import io.netty.handler.codec.redis.RedisMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the messages of {@code RedisDecoder} to requests.
- *
- * <p>It checks the size of a request before it stores any data: the codec itself would accept and collect half a
- * gigabyte. After an invalid message, it drops all further data, and the connection is closed.
+ * Reads requests as Redis does: arrays of bulk strings, or lines of words. It checks each length, and takes memory for
+ * it, before it stores any data.
  */
-final class RequestReader extends MessageToMessageDecoder<RedisMessage> {
-    private static final int WORDS_MAX = 128 << 10;
+final class RequestReader {
+    static final int WORDS_MAX = 128 << 10;
+    static final int LINE_BYTES_MAX = 64 << 10;
+
+    /** The objects around a word. */
+    private static final int WORD_OVERHEAD_BYTES = 64;
+
+    /** A word is in memory twice: as it was read, and in its command. */
+    private static final int COPIES = 2;
+
+    private static final int SHORT_LINE_BYTES = 128;
+    private static final int CRLF_BYTES = 2;
 
     private final int requestBytesMax;
+    private final LongPredicate memory;
 
-    private final List<Bytes> words = new ArrayList<>();
+    private byte[] line = new byte[SHORT_LINE_BYTES];
+    private int lineLength;
+    private boolean isLineComplete;
+
+    private List<Bytes> words = new ArrayList<>();
     private int wordsMissing;
-    private byte[] word = {};
+    private long wordBytes;
+    private byte @Nullable [] word;
     private int filled;
-    private long bytes;
-    private boolean broken;
+    private long takenBytes;
 
-    RequestReader(int requestBytesMax) {
-        super(RedisMessage.class);
+    /** @param memory takes so many bytes, or returns false */
+    RequestReader(int requestBytesMax, LongPredicate memory) {
         this.requestBytesMax = requestBytesMax;
+        this.memory = memory;
     }
 
-    @Override
-    protected void decode(ChannelHandlerContext context, RedisMessage message, List<Object> out) {
-        if (broken) {
-            return;
-        }
-        try {
-            take(message, out);
-        } catch (ProtocolViolation violation) {
-            broken = true;
-            out.add(violation);
-        }
-    }
-
-    private void take(RedisMessage message, List<Object> out) throws ProtocolViolation {
-        if (wordsMissing == 0) {
-            begin(message, out);
-        } else if (message instanceof FullBulkStringRedisMessage whole) {
-            if (whole.isNull()) {
-                throw new ProtocolViolation("invalid bulk length");
+    /**
+     * Returns the next request, which has no words if the client sent an empty one. Returns null if it needs more data
+     * or more memory; see {@link #needsMemory}.
+     */
+    @Nullable
+    List<Bytes> read(ByteBuf in) throws ProtocolViolation {
+        while (true) {
+            if (word != null) {
+                if (!readWord(word, in)) {
+                    return null;
+                }
+            } else if (!readLine(in)) {
+                return null;
+            } else if (isInline()) {
+                return splitLine();
+            } else if (wordsMissing == 0) {
+                beginArray();
+            } else if (!beginWord()) {
+                return null;
             }
-            announce(whole.content().readableBytes());
-            add(whole.content());
-            finishWord(out);
-        } else if (message instanceof BulkStringHeaderRedisMessage header) {
-            announce(header.bulkStringLength());
-        } else if (message instanceof BulkStringRedisContent content) {
-            add(content.content());
-            if (message instanceof LastBulkStringRedisContent) {
-                finishWord(out);
+            if (wordsMissing == 0) {
+                List<Bytes> complete = words;
+                words = new ArrayList<>();
+                return complete;
             }
-        } else {
-            throw new ProtocolViolation("expected '$'");
         }
     }
 
-    private void begin(RedisMessage message, List<Object> out) throws ProtocolViolation {
-        if (message instanceof InlineCommandRedisMessage inline) {
-            List<Bytes> line = InlineWords.split(inline.content());
-            if (!line.isEmpty()) {
-                out.add(new Request(line));
-            }
-        } else if (message instanceof ArrayHeaderRedisMessage header) {
-            if (header.length() > WORDS_MAX) {
-                throw new ProtocolViolation("invalid multibulk length");
-            }
-            wordsMissing = (int) Math.max(0, header.length());
-            bytes = 0;
-        } else {
-            throw new ProtocolViolation("expected '*' or an inline command");
-        }
+    /** Returns whether the last {@link #read} of this buffer has stopped for lack of memory. */
+    boolean needsMemory(ByteBuf in) {
+        return isLineComplete || in.isReadable();
     }
 
-    private void announce(int length) throws ProtocolViolation {
-        bytes += length;
-        if (length > requestBytesMax) {
+    boolean isInRequest() {
+        return lineLength > 0 || wordsMissing > 0;
+    }
+
+    /** Returns the memory that was taken since the last call. The caller must release it. */
+    long collectTakenBytes() {
+        long taken = takenBytes;
+        takenBytes = 0;
+        return taken;
+    }
+
+    /** Forgets an incomplete request. */
+    void clear() {
+        words = new ArrayList<>();
+        word = null;
+        wordsMissing = 0;
+        clearLine();
+    }
+
+    private boolean take(long bytes) {
+        boolean isTaken = memory.test(bytes);
+        takenBytes += isTaken ? bytes : 0;
+        return isTaken;
+    }
+
+    private boolean isInline() {
+        return wordsMissing == 0 && line[0] != '*';
+    }
+
+    /** Reads up to the line feed of an inline request, or up to one byte after the carriage return of a length. */
+    private boolean readLine(ByteBuf in) throws ProtocolViolation {
+        while (!isLineComplete && in.isReadable()) {
+            if (lineLength == line.length && !growLine()) {
+                return false;
+            }
+            byte next = in.readByte();
+            line[lineLength++] = next;
+            isLineComplete = isInline() ? next == '\n' : lineLength > 1 && line[lineLength - 2] == '\r';
+            if (!isLineComplete && lineLength > LINE_BYTES_MAX) {
+                throw new ProtocolViolation("too big "
+                        + (isInline() ? "inline request" : wordsMissing == 0 ? "mbulk count string" : "bulk count string"));
+            }
+        }
+        return isLineComplete;
+    }
+
+    private boolean growLine() {
+        int length = Math.min(2 * line.length, LINE_BYTES_MAX + 1);
+        if (!take(length - line.length)) {
+            return false;
+        }
+        line = Arrays.copyOf(line, length);
+        return true;
+    }
+
+    private void clearLine() {
+        line = line.length > SHORT_LINE_BYTES ? new byte[SHORT_LINE_BYTES] : line;
+        lineLength = 0;
+        isLineComplete = false;
+    }
+
+    private @Nullable List<Bytes> splitLine() throws ProtocolViolation {
+        long blanks = 0;
+        for (int i = 0; i < lineLength; i++) {
+            blanks += InlineWords.isBlank(line[i]) ? 1 : 0;
+        }
+        if (!take((long) COPIES * lineLength + WORD_OVERHEAD_BYTES * blanks)) {
+            return null;
+        }
+        byte[] text = Arrays.copyOf(line, lineLength - 1);
+        clearLine();
+        return InlineWords.split(text);
+    }
+
+    private @Nullable Long announced() {
+        return Decimal.parse(Bytes.wrap(line), 1, lineLength - CRLF_BYTES);
+    }
+
+    private void beginArray() throws ProtocolViolation {
+        Long count = announced();
+        if (count == null || count > WORDS_MAX) {
+            throw new ProtocolViolation("invalid multibulk length");
+        }
+        wordsMissing = (int) Math.max(0, count);
+        wordBytes = 0;
+        clearLine();
+    }
+
+    private boolean beginWord() throws ProtocolViolation {
+        if (line[0] != '$') {
+            throw new ProtocolViolation("expected '$', got '" + (char) (line[0] & 0xFF) + "'");
+        }
+        Long length = announced();
+        if (length == null || length < 0 || length > requestBytesMax) {
             throw new ProtocolViolation("invalid bulk length");
         }
-        if (bytes > requestBytesMax) {
+        if (wordBytes + length > requestBytesMax) {
             throw new ProtocolViolation("request longer than " + requestBytesMax + " bytes");
         }
-        word = new byte[length];
-        filled = 0;
-    }
-
-    private void add(ByteBuf content) {
-        int length = content.readableBytes();
-        content.getBytes(content.readerIndex(), word, filled, length);
-        filled += length;
-    }
-
-    private void finishWord(List<Object> out) {
-        words.add(Bytes.wrap(word));
-        if (--wordsMissing == 0) {
-            out.add(new Request(words));
-            words.clear();
+        if (!take(COPIES * length + WORD_OVERHEAD_BYTES)) {
+            return false;
         }
+        wordBytes += length;
+        word = new byte[length.intValue()];
+        filled = 0;
+        clearLine();
+        return true;
     }
 
-    /** Reports invalid data. It is the last message of the stream. */
+    /** Reads the word and two more bytes, which Redis does not check. */
+    private boolean readWord(byte[] target, ByteBuf in) {
+        int length = Math.min(in.readableBytes(), target.length + CRLF_BYTES - filled);
+        if (filled < target.length) {
+            in.getBytes(in.readerIndex(), target, filled, Math.min(length, target.length - filled));
+        }
+        in.skipBytes(length);
+        filled += length;
+        if (filled < target.length + CRLF_BYTES) {
+            return false;
+        }
+        words.add(Bytes.wrap(target));
+        word = null;
+        wordsMissing--;
+        return true;
+    }
+
+    /** Reports invalid data. Nothing after it can be read. */
     static final class ProtocolViolation extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -7,272 +7,247 @@ import io.consenso.ReadMode;
 import io.consenso.examples.kv.RequestReader.ProtocolViolation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of one client. Requests are executed and answered in order, although many are in progress at the same
- * time.
- *
- * <p>Writes go through the log without waiting for each other. Reads do not use the log. Mixed requests need two rules:
- *
- * <ul>
- *   <li>A read after unanswered writes also goes through the log. So it sees their effects.
- *   <li>A write after unanswered reads waits until they are answered. Otherwise they could see its effect. All requests
- *       after it also wait.
- * </ul>
- *
- * <p>Everything runs on the event loop of the connection except {@link Waiting#complete}, which any thread may call.
+ * The connection of one client. It reads requests into its {@link Pipeline} while there is memory for them, and pauses
+ * otherwise. Everything runs on the event loop of the connection, except {@link #advanceSoon}.
  */
-@SuppressWarnings(
-        "FutureReturnValueIgnored") // what becomes of a request is its reply; what fails to be written has no reader
+@SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
 final class RespConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(RespConnection.class);
 
-    /** The number of requests that one connection can have in progress. Further ones wait. */
-    private static final int WINDOW = 1024;
+    /** How often {@link #check} runs while memory is short. */
+    static final long CHECK_MILLIS = 500;
 
-    /** Answers are written in pieces of about this size, so that the server notices a slow client. */
-    private static final int BURST_BYTES = 256 << 10;
+    /** A client that holds memory of the pool is closed after so many checks with too little progress. */
+    static final int STALLED_CHECKS_MAX = 4;
 
-    private final Backend backend;
-    private final Administration administration;
-    private final ReadMode reads;
-    private final Session session;
+    /** A request is refused after it has queued for memory during so many checks. */
+    static final int QUEUED_CHECKS_MAX = 20;
+
+    private static final int PROGRESS_BYTES_MIN = 32 << 10;
+    private static final Reply NO_MEMORY = new Reply.Failure("TRYAGAIN other clients use the memory of the node");
+    private static final Set<String> HTTP_METHODS = Set.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS", "PATCH");
+
     private final Channel channel;
     private final ReadyConnections connections;
+    private final ClientMemory.Account account;
+    private final RequestReader reader = new RequestReader(KvStore.VALUE_BYTES_MAX, this::takeForRequest);
+    private final RespWriter writer;
+    private final Pipeline pipeline;
 
-    private final Deque<Waiting> unanswered = new ArrayDeque<>();
-    private final Deque<Object> held = new ArrayDeque<>();
-    private final AtomicBoolean answerDue = new AtomicBoolean();
-    private int inLog;
-    private int inQuery;
-    private boolean closing;
+    private final Deque<ByteBuf> input = new ArrayDeque<>(2);
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    private boolean hasSlot;
+    private boolean isInputShut;
+    private boolean hasEnded;
+    private boolean isInactive;
+    private boolean isReleased;
 
-    RespConnection(Channel channel, Backend backend, ReadMode reads, Session session, ReadyConnections connections) {
-        this.backend = backend;
-        administration = new Administration(backend);
-        this.reads = reads;
-        this.session = session;
+    private long receivedBytes;
+    private long bytesAtLastCheck;
+    private int stalledChecks;
+    private int queuedChecks;
+
+    /** What all connections of a server share. */
+    record Shared(Backend backend, ReadMode reads, ClientMemory clients) {}
+
+    RespConnection(
+            Channel channel, Shared shared, Session session, ClientMemory.Account account, ReadyConnections connections) {
         this.channel = channel;
         this.connections = connections;
-    }
-
-    /** Receives the answer to a request. */
-    private enum Route {
-        HERE,
-        LOG,
-        QUERY
-    }
-
-    /** The place of a request in the queue of answers. */
-    private final class Waiting {
-        private final Route route;
-        private final boolean isResp3 = session.isResp3();
-        private volatile @Nullable Reply reply;
-
-        Waiting(Route route) {
-            this.route = route;
-        }
-
-        void complete(Reply answer) {
-            reply = answer;
-            answerSoon();
-        }
+        this.account = account;
+        writer = new RespWriter(channel, account, this::sent);
+        pipeline = new Pipeline(
+                shared.backend(), shared.reads(), session, shared.clients(), account, writer, this::advanceSoon);
+        account.wakeWith(this::advanceSoon);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!closing) {
-            held.add(message);
-        }
+        ByteBuf data = (ByteBuf) message;
+        receivedBytes += data.readableBytes();
+        input.add(data);
+        read();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        answerSoon();
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        answer();
+        advanceSoon();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         // The client sends no further requests but may still read answers.
-        if (event == ChannelInputShutdownEvent.INSTANCE && !closing) {
-            held.add(event);
-            answer();
+        if (event == ChannelInputShutdownEvent.INSTANCE) {
+            isInputShut = true;
+            advanceSoon();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        closing = true;
-        held.clear();
+        isInactive = true;
+        end();
+        pipeline.close();
+        account.leaveQueue();
+        advance();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof DecoderException) {
-            Throwable reported = cause.getCause() == null ? cause : cause.getCause();
-            channelRead(context, new ProtocolViolation(String.valueOf(reported.getMessage())));
-            answer();
-        } else {
-            // The client has closed the connection.
-            if (!(cause instanceof IOException)) {
-                LOG.warn("closing the connection of {}", channel.remoteAddress(), cause);
-            }
-            channel.close();
+        // An IOException means that the client has closed the connection.
+        if (!(cause instanceof IOException)) {
+            LOG.warn("closing the connection of {}", channel.remoteAddress(), cause);
         }
+        channel.close();
     }
 
-    /** Returns false if the message must wait. */
-    private boolean dispatch(Object message) {
-        if (message instanceof Request request) {
-            return unanswered.size() < WINDOW && dispatch(request);
-        }
-        if (message instanceof ProtocolViolation violation) {
-            answerNow(new Reply.Failure(String.valueOf(violation.getMessage())));
-        }
-        closing = true;
-        return true;
-    }
-
-    private boolean dispatch(Request request) {
-        try {
-            Verb verb = Verb.of(request);
-            if (verb.kind() == Verb.Kind.CONNECTION) {
-                answerHere(verb, request);
-                return true;
-            }
-            if (verb.kind() == Verb.Kind.ADMINISTRATION) {
-                administer(verb, request);
-                return true;
-            }
-            if (verb.kind() == Verb.Kind.WRITE && inQuery > 0) {
-                return false;
-            }
-            Bytes command = KvRequests.translate(verb, request).encode();
-            if (verb.kind() == Verb.Kind.WRITE || inLog > 0) {
-                inLog++;
-                send(Route.LOG, verb.kind(), backend.propose(), command);
-            } else {
-                inQuery++;
-                send(Route.QUERY, verb.kind(), query -> backend.query().apply(query, reads), command);
-            }
-        } catch (Refusal refusal) {
-            answerNow(refusal.reply());
-        }
-        return true;
-    }
-
-    private void answerHere(Verb verb, Request request) throws Refusal {
-        if (verb == Verb.INFO) {
-            Waiting waiting = enqueue(Route.HERE);
-            backend.query()
-                    .apply(new KvCommand(KvCommand.Op.DIGEST).encode(), ReadMode.LOCAL)
-                    .whenComplete((encoded, failure) -> waiting.complete(
-                            Info.render(backend, request, failure == null ? Reply.decode(encoded) : null)));
-            return;
-        }
-        answerNow(session.answer(verb, request));
-        closing |= verb == Verb.QUIT;
-    }
-
-    private void administer(Verb verb, Request request) throws Refusal {
-        CompletableFuture<Reply> done = administration.run(verb, request);
-        Waiting waiting = enqueue(Route.HERE);
-        done.whenComplete((reply, failure) ->
-                waiting.complete(failure == null ? reply : Failures.reply(failure, verb == Verb.TRANSFER)));
-    }
-
-    private void send(Route route, Verb.Kind kind, Function<Bytes, CompletableFuture<Bytes>> way, Bytes command) {
-        Waiting waiting = enqueue(route);
-        way.apply(command)
-                .whenComplete((encoded, failure) -> waiting.complete(
-                        failure == null ? Reply.decode(encoded) : Failures.reply(failure, kind == Verb.Kind.READ)));
-    }
-
-    private Waiting enqueue(Route route) {
-        Waiting waiting = new Waiting(route);
-        unanswered.add(waiting);
-        return waiting;
-    }
-
-    private void answerNow(Reply reply) {
-        enqueue(Route.HERE).reply = reply;
-    }
-
-    /** Calls {@link #answer} soon. Several calls in a row need only one task on the event loop. Any thread. */
-    private void answerSoon() {
-        if (answerDue.compareAndSet(false, true)) {
-            connections.add(this::answer);
-        }
-    }
-
-    /** Writes the answers, submits the waiting requests, and reads more if there is room. */
-    private void answer() {
-        answerDue.set(false);
-        boolean wrote = false;
-        do {
-            wrote |= writeAnswered();
-        } while (dispatchHeld());
-        if (wrote) {
-            channel.flush();
-        }
-        if (closing && unanswered.isEmpty()) {
-            channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-        } else {
-            channel.config().setAutoRead(held.isEmpty() && channel.isWritable());
-        }
-    }
-
-    private boolean dispatchHeld() {
+    /** Moves requests from the input to the pipeline. Returns whether there were any. */
+    private boolean read() {
         boolean any = false;
-        while (!held.isEmpty() && !closing && dispatch(held.getFirst())) {
-            held.removeFirst();
+        try {
+            // A request that queues for memory keeps its place, so nothing else may take any.
+            while (!hasEnded && !input.isEmpty() && !pipeline.isFull() && !(account.isQueued() && pipeline.hasWaiting())) {
+                ByteBuf data = input.getFirst();
+                if (!hasSlot && !data.isReadable()) {
+                    input.remove().release();
+                    continue;
+                }
+                hasSlot = hasSlot || takeForRequest(Pipeline.SLOT_BYTES);
+                List<Bytes> words = hasSlot ? reader.read(data) : null;
+                if (words != null) {
+                    accept(words);
+                    any = true;
+                } else if (reader.needsMemory(data)) {
+                    break;
+                } else {
+                    input.remove().release();
+                }
+            }
+        } catch (ProtocolViolation violation) {
+            pipeline.add(new Reply.Failure(String.valueOf(violation.getMessage())));
+            hasEnded = true;
             any = true;
         }
+        if (hasEnded || (isInputShut && input.isEmpty())) {
+            end();
+        }
+        channel.config().setAutoRead(input.isEmpty() && !hasEnded);
         return any;
     }
 
-    private boolean writeAnswered() {
-        boolean wrote = false;
-        while (isAnswered(unanswered.peek()) && channel.isWritable()) {
-            ByteBuf out = channel.alloc().buffer();
-            while (isAnswered(unanswered.peek()) && out.readableBytes() < BURST_BYTES) {
-                take(unanswered.remove(), out);
-            }
-            channel.write(out);
-            wrote = true;
+    private boolean takeForRequest(long bytes) {
+        return account.take(bytes, pipeline.isEmpty() && writer.isEmpty());
+    }
+
+    private void accept(List<Bytes> words) {
+        long takenBytes = Pipeline.SLOT_BYTES + reader.collectTakenBytes();
+        hasSlot = false;
+        if (words.isEmpty()) {
+            account.release(takenBytes);
+            return;
         }
-        return wrote;
+        Request request = new Request(words);
+        String name = request.name();
+        if (isHttp(name, request)) {
+            account.release(takenBytes);
+            RareWarning.HTTP.log(channel);
+            hasEnded = true;
+        } else {
+            pipeline.add(request, takenBytes);
+            hasEnded = name.equals("QUIT");
+        }
     }
 
-    private static boolean isAnswered(@Nullable Waiting waiting) {
-        return waiting != null && waiting.reply != null;
+    /** Any web page can make a browser send a request to this port. The lines of its body must not run as commands. */
+    private static boolean isHttp(String name, Request request) {
+        return name.equals("POST")
+                || name.equals("HOST:")
+                || (request.size() == 3
+                        && HTTP_METHODS.contains(name)
+                        && request.text(2).startsWith("HTTP/"));
     }
 
-    private void take(Waiting waiting, ByteBuf out) {
-        inLog -= waiting.route == Route.LOG ? 1 : 0;
-        inQuery -= waiting.route == Route.QUERY ? 1 : 0;
-        Reply reply = waiting.reply;
-        if (reply != null) {
-            RespWriter.write(reply, waiting.isResp3, out);
+    /** Reads no further requests. The connection closes when the earlier ones are answered. */
+    private void end() {
+        hasEnded = true;
+        input.forEach(ByteBuf::release);
+        input.clear();
+        reader.clear();
+        account.release(reader.collectTakenBytes() + (hasSlot ? Pipeline.SLOT_BYTES : 0));
+        hasSlot = false;
+    }
+
+    private void sent() {
+        if (writer.isEmpty() && (hasEnded || pipeline.hasWaiting() || !input.isEmpty())) {
+            advanceSoon();
+        }
+    }
+
+    /** Calls {@link #advance} soon. Several calls in a row need only one task on the event loop. Any thread. */
+    private void advanceSoon() {
+        if (isDue.compareAndSet(false, true)) {
+            connections.add(this::advance);
+        }
+    }
+
+    /** Writes the answers, starts the waiting requests, and reads more if there is room. */
+    private void advance() {
+        isDue.set(false);
+        try {
+            boolean hasMoved = true;
+            while (hasMoved) {
+                pipeline.answer();
+                hasMoved = pipeline.start();
+                hasMoved |= read();
+            }
+        } catch (RuntimeException e) {
+            // The other connections of the event loop must still run.
+            channel.pipeline().fireExceptionCaught(e);
+        }
+        queuedChecks = account.isQueued() ? queuedChecks : 0;
+        if (hasEnded && pipeline.isEmpty() && writer.isEmpty() && !isReleased) {
+            if (isInactive) {
+                isReleased = true;
+                account.close();
+            } else {
+                channel.close();
+            }
+        }
+    }
+
+    /** Ends a long wait for memory, and closes a client that keeps memory which others need. */
+    void check() {
+        long bytes = receivedBytes + writer.sentBytes();
+        boolean waitsForClient = !writer.isEmpty() || (reader.isInRequest() && input.isEmpty() && pipeline.isEmpty());
+        boolean isStalled = waitsForClient && account.isBorrowing() && bytes - bytesAtLastCheck < PROGRESS_BYTES_MIN;
+        bytesAtLastCheck = bytes;
+        stalledChecks = isStalled ? stalledChecks + 1 : 0;
+        if (stalledChecks >= STALLED_CHECKS_MAX) {
+            RareWarning.STALLED.log(channel);
+            channel.close();
+        } else if (account.isQueued() && ++queuedChecks >= QUEUED_CHECKS_MAX) {
+            queuedChecks = 0;
+            account.leaveQueue();
+            if (pipeline.hasWaiting()) {
+                pipeline.refuseNext(NO_MEMORY);
+            } else {
+                pipeline.add(NO_MEMORY);
+                end();
+            }
+            advanceSoon();
         }
     }
 }

@@ -4,50 +4,122 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes replies in version 2 or 3 of the Redis protocol. It uses one buffer for many replies, because the encoder of
- * the codec creates three buffers for each value and would be the slowest part of the server.
+ * Writes replies in version 2 or 3 of the Redis protocol. Short replies share a buffer, and long ones take several. A
+ * buffer counts as memory of the connection until the socket has accepted it.
  */
 final class RespWriter {
-    private RespWriter() {}
+    private static final int BUFFER_BYTES = 32 << 10;
+    private static final int FIRST_BUFFER_BYTES = 256;
 
-    static void write(Reply reply, boolean isResp3, ByteBuf out) {
+    /** The objects around a buffer in the queue of the channel. */
+    private static final int BUFFER_OVERHEAD_BYTES = 256;
+
+    private final Channel channel;
+    private final ClientMemory.Account account;
+    private final Runnable onSent;
+    private @Nullable ByteBuf open;
+    private int unsentBuffers;
+    private long sentBytes;
+
+    RespWriter(Channel channel, ClientMemory.Account account, Runnable onSent) {
+        this.channel = channel;
+        this.account = account;
+        this.onSent = onSent;
+    }
+
+    /** Returns whether the socket has accepted all replies. */
+    boolean isEmpty() {
+        return open == null && unsentBuffers == 0;
+    }
+
+    long sentBytes() {
+        return sentBytes;
+    }
+
+    void write(Reply reply, boolean isResp3) {
         if (reply instanceof Reply.Status status) {
-            line('+', status.text(), out);
+            line('+', status.text());
         } else if (reply instanceof Reply.Failure failure) {
-            line('-', failure.text().replace('\r', ' ').replace('\n', ' '), out);
+            line('-', failure.text().replace('\r', ' ').replace('\n', ' '));
         } else if (reply instanceof Reply.Int number) {
-            line(':', Long.toString(number.value()), out);
+            line(':', Long.toString(number.value()));
         } else if (reply instanceof Reply.Bulk bulk) {
-            line('$', Integer.toString(bulk.value().length()), out);
-            bulk(bulk.value(), out);
+            bulk('$', bulk.value());
+        } else if (reply instanceof Reply.Text text) {
+            bulk(isResp3 ? '=' : '$', Bytes.ofUtf8(isResp3 ? "txt:" + text.text() : text.text()));
         } else if (reply instanceof Reply.Array array) {
-            line('*', Integer.toString(array.items().size()), out);
-            array.items().forEach(item -> write(item, isResp3, out));
+            list('*', array.items(), isResp3);
+        } else if (reply instanceof Reply.Members members) {
+            list(isResp3 ? '~' : '*', members.items(), isResp3);
         } else if (reply instanceof Reply.Pairs pairs) {
-            line(isResp3 ? '%' : '*', Integer.toString(pairs.items().size() / (isResp3 ? 2 : 1)), out);
-            pairs.items().forEach(item -> write(item, isResp3, out));
+            list(isResp3 ? '%' : '*', pairs.items(), isResp3);
         } else if (isResp3) {
-            line('_', "", out);
+            line('_', "");
         } else {
-            line('$', "-1", out);
+            line('$', "-1");
         }
     }
 
-    private static void bulk(Bytes value, ByteBuf out) {
-        out.writeBytes(value.asByteBuffer());
-        end(out);
+    void flush() {
+        if (open != null) {
+            send(open);
+            channel.flush();
+        }
     }
 
-    private static void line(char kind, String text, ByteBuf out) {
-        out.writeByte(kind);
-        out.writeCharSequence(text, StandardCharsets.UTF_8);
-        end(out);
+    private void list(char kind, List<Reply> items, boolean isResp3) {
+        line(kind, Integer.toString(kind == '%' ? items.size() / 2 : items.size()));
+        items.forEach(item -> write(item, isResp3));
     }
 
-    private static void end(ByteBuf out) {
+    private void bulk(char kind, Bytes value) {
+        line(kind, Integer.toString(value.length()));
+        int at = 0;
+        while (at < value.length()) {
+            ByteBuf out = room(1);
+            int end = Math.min(value.length(), at + BUFFER_BYTES - out.writerIndex());
+            out.writeBytes(value.slice(at, end).asByteBuffer());
+            at = end;
+        }
+        room(2).writeByte('\r').writeByte('\n');
+    }
+
+    private void line(char kind, String text) {
+        ByteBuf out = room(text.length() + 3).writeByte(kind);
+        out.writeCharSequence(text, StandardCharsets.ISO_8859_1);
         out.writeByte('\r').writeByte('\n');
+    }
+
+    private ByteBuf room(int bytes) {
+        ByteBuf out = open;
+        if (out == null) {
+            out = channel.alloc().ioBuffer(FIRST_BUFFER_BYTES);
+        } else if (out.writerIndex() + bytes > BUFFER_BYTES) {
+            send(out);
+            out = channel.alloc().ioBuffer(BUFFER_BYTES);
+        }
+        open = out;
+        return out;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
+    private void send(ByteBuf out) {
+        int length = out.readableBytes();
+        long memory = out.capacity() + (long) BUFFER_OVERHEAD_BYTES;
+        open = null;
+        unsentBuffers++;
+        account.add(memory);
+        channel.write(out).addListener(sent -> {
+            unsentBuffers--;
+            sentBytes += length;
+            account.release(memory);
+            onSent.run();
+        });
     }
 }

@@ -3,16 +3,16 @@
 package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 
 /** The state of one connection. It answers the requests that do not need the replica. */
 final class Session {
     /** The version of Redis that clients see. They select their features by it. */
     static final String REDIS_VERSION = "7.2.0";
 
-    private static final Map<String, String> CONFIG = Map.of("appendonly", "yes", "databases", "1", "save", "");
+    private static final int NAME_BYTES_MAX = 1_024;
+    private static final Reply COMMANDS = Verb.list();
 
     private final long id;
     private Bytes name = Bytes.EMPTY;
@@ -35,13 +35,14 @@ final class Session {
             case HELLO -> hello(request);
             case CLIENT -> client(request);
             case COMMAND -> command(request);
-            case CONFIG -> config(request);
             default -> throw new IllegalArgumentException(verb + " is not answered by the connection");
         };
     }
 
     private static Reply ping(Request request) throws Refusal {
-        requireWords(request, 1, 2);
+        if (request.size() > 2) {
+            throw Refusal.arity("ping");
+        }
         return request.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(request.word(1));
     }
 
@@ -49,6 +50,10 @@ final class Session {
         Long number = Decimal.parse(database);
         if (number == null) {
             throw Refusal.notAnInteger();
+        }
+        if (number != number.intValue()) {
+            throw new Refusal("ERR value is out of range, value must between " + Integer.MIN_VALUE + " and "
+                    + Integer.MAX_VALUE);
         }
         if (number != 0) {
             throw new Refusal("ERR DB index is out of range");
@@ -64,13 +69,7 @@ final class Session {
         if (version != 2 && version != 3) {
             throw new Refusal("NOPROTO unsupported protocol version");
         }
-        for (int i = 2; i < request.size(); i += 2) {
-            if (!request.upper(i).equals("SETNAME") || i + 1 == request.size()) {
-                throw new Refusal(
-                        "ERR Syntax error in HELLO option '" + request.word(i).toUtf8() + "'");
-            }
-            setName(request.word(i + 1));
-        }
+        greet(request);
         protocol = version;
         return new Reply.Pairs(List.of(
                 Reply.bulk("server"),
@@ -89,6 +88,26 @@ final class Session {
                 new Reply.Array(List.of())));
     }
 
+    /** Applies the options of HELLO. The only user is "default", with any password. */
+    private void greet(Request request) throws Refusal {
+        Bytes wanted = name;
+        boolean isKnownUser = true;
+        for (int i = 2; i < request.size(); i++) {
+            if (request.option(i).equals("AUTH") && i + 2 < request.size()) {
+                isKnownUser = request.word(i + 1).equals(Bytes.ofUtf8("default"));
+                i += 2;
+            } else if (request.option(i).equals("SETNAME") && i + 1 < request.size()) {
+                wanted = validName(request.word(++i));
+            } else {
+                throw new Refusal("ERR Syntax error in HELLO option '" + request.text(i) + "'");
+            }
+        }
+        if (!isKnownUser) {
+            throw new Refusal("WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        name = wanted;
+    }
+
     private Reply client(Request request) throws Refusal {
         switch (request.upper(1)) {
             case "ID" -> {
@@ -101,83 +120,63 @@ final class Session {
             }
             case "SETNAME" -> {
                 requireSubcommand(request, 3);
-                return setName(request.word(2));
+                name = validName(request.word(2));
+                return Reply.Status.OK;
             }
             case "SETINFO" -> {
                 requireSubcommand(request, 4);
-                return setInfo(request.upper(2), request.word(2));
+                return setInfo(request);
             }
-            default -> throw unknownSubcommand(request);
+            default -> throw Refusal.unknownSubcommand(request);
         }
     }
 
-    private Reply setName(Bytes wanted) throws Refusal {
-        for (int i = 0; i < wanted.length(); i++) {
-            if (wanted.get(i) < '!' || wanted.get(i) > '~') {
-                throw new Refusal("ERR Client names cannot contain spaces, newlines or special characters.");
-            }
+    private static Bytes validName(Bytes wanted) throws Refusal {
+        requireVisible(wanted, "Client names");
+        if (wanted.length() > NAME_BYTES_MAX) {
+            throw new Refusal("ERR Client names cannot be longer than " + NAME_BYTES_MAX + " bytes.");
         }
-        name = wanted;
-        return Reply.Status.OK;
+        return wanted;
     }
 
-    private static Reply setInfo(String attribute, Bytes asWritten) throws Refusal {
-        if (!attribute.equals("LIB-NAME") && !attribute.equals("LIB-VER")) {
-            throw new Refusal("ERR Unrecognized option '" + asWritten.toUtf8() + "'");
+    private static void requireVisible(Bytes text, String what) throws Refusal {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.get(i) < '!' || text.get(i) > '~') {
+                throw new Refusal("ERR " + what + " cannot contain spaces, newlines or special characters.");
+            }
         }
+    }
+
+    private static Reply setInfo(Request request) throws Refusal {
+        if (!List.of("LIB-NAME", "LIB-VER").contains(request.option(2))) {
+            throw new Refusal("ERR Unrecognized option '" + request.text(2) + "'");
+        }
+        Bytes value = request.word(3);
+        int end = 0;
+        while (end < value.length() && value.get(end) != 0) {
+            end++;
+        }
+        requireVisible(value.slice(0, end), request.text(2));
         return Reply.Status.OK;
     }
 
     private static Reply command(Request request) throws Refusal {
         if (request.size() == 1) {
-            return Verb.list();
+            return COMMANDS;
         }
         return switch (request.upper(1)) {
-            case "COUNT" -> new Reply.Int(Verb.values().length);
+            case "COUNT" -> {
+                requireSubcommand(request, 2);
+                yield new Reply.Int(Verb.values().length);
+            }
             case "DOCS" -> new Reply.Pairs(List.of());
-            default -> throw unknownSubcommand(request);
+            default -> throw Refusal.unknownSubcommand(request);
         };
-    }
-
-    private static Reply config(Request request) throws Refusal {
-        if (!request.upper(1).equals("GET")) {
-            throw unknownSubcommand(request);
-        }
-        if (request.size() < 3) {
-            throw Refusal.arity("config|get");
-        }
-        List<Reply> found = new ArrayList<>();
-        CONFIG.keySet().stream()
-                .sorted()
-                .filter(key -> isAskedFor(key, request))
-                .forEach(key -> {
-                    found.add(Reply.bulk(key));
-                    found.add(Reply.bulk(CONFIG.getOrDefault(key, "")));
-                });
-        return new Reply.Pairs(found);
-    }
-
-    private static boolean isAskedFor(String key, Request request) {
-        return request.words().stream()
-                .skip(2)
-                .map(Bytes::toUtf8)
-                .anyMatch(pattern -> pattern.equals("*") || pattern.equalsIgnoreCase(key));
-    }
-
-    private static Refusal unknownSubcommand(Request request) {
-        return new Refusal(
-                "ERR unknown subcommand '" + request.word(1).toUtf8() + "'. Try " + request.name() + " HELP.");
-    }
-
-    private static void requireWords(Request request, int min, int max) throws Refusal {
-        if (request.size() < min || request.size() > max) {
-            throw Refusal.arity(request.word(0).toUtf8().toLowerCase(java.util.Locale.ROOT));
-        }
     }
 
     private static void requireSubcommand(Request request, int words) throws Refusal {
         if (request.size() != words) {
-            throw Refusal.arity((request.name() + "|" + request.upper(1)).toLowerCase(java.util.Locale.ROOT));
+            throw Refusal.arity((request.name() + "|" + request.upper(1)).toLowerCase(Locale.ROOT));
         }
     }
 }

@@ -11,53 +11,52 @@ import java.util.Set;
 
 /** The supported commands with their number of words. A negative number is a minimum, as in Redis. */
 enum Verb {
-    GET(2, Kind.READ),
-    EXISTS(-2, Kind.READ),
-    STRLEN(2, Kind.READ),
-    MGET(-2, Kind.READ),
-    DBSIZE(1, Kind.READ),
-    KEYS(2, Kind.READ),
-    SCAN(-2, Kind.READ),
-    SET(-3, Kind.WRITE),
-    SETNX(3, Kind.WRITE),
-    GETSET(3, Kind.WRITE),
-    GETDEL(2, Kind.WRITE),
-    DEL(-2, Kind.WRITE),
-    INCR(2, Kind.WRITE),
-    DECR(2, Kind.WRITE),
-    INCRBY(3, Kind.WRITE),
-    DECRBY(3, Kind.WRITE),
-    APPEND(3, Kind.WRITE),
-    MSET(-3, Kind.WRITE),
-    FLUSHALL(-1, Kind.WRITE),
-    EXPIRE(3, Kind.WRITE),
-    PEXPIRE(3, Kind.WRITE),
-    PERSIST(2, Kind.WRITE),
-    TTL(2, Kind.WRITE),
-    PTTL(2, Kind.WRITE),
-    PING(-1, Kind.CONNECTION),
-    ECHO(2, Kind.CONNECTION),
-    QUIT(-1, Kind.CONNECTION),
-    INFO(-1, Kind.CONNECTION),
-    TRANSFER(2, Kind.ADMINISTRATION),
-    MEMBERS(1, Kind.ADMINISTRATION),
-    ADDMEMBER(3, Kind.ADMINISTRATION),
-    ADDWITNESS(3, Kind.ADMINISTRATION),
-    REMOVEMEMBER(-2, Kind.ADMINISTRATION),
-    REPLACEDISK(2, Kind.ADMINISTRATION),
-    HELLO(-1, Kind.CONNECTION),
-    CLIENT(-2, Kind.CONNECTION),
-    COMMAND(-1, Kind.CONNECTION),
-    CONFIG(-2, Kind.CONNECTION),
-    SELECT(2, Kind.CONNECTION);
+    GET(2, Kind.STORE, "readonly fast"),
+    EXISTS(-2, Kind.STORE, "readonly fast"),
+    STRLEN(2, Kind.STORE, "readonly fast"),
+    MGET(-2, Kind.STORE, "readonly fast"),
+    DBSIZE(1, Kind.STORE, "readonly fast"),
+    KEYS(2, Kind.STORE, "readonly"),
+    SCAN(-2, Kind.STORE, "readonly"),
+    SET(-3, Kind.STORE, "write denyoom"),
+    SETNX(3, Kind.STORE, "write denyoom fast"),
+    GETSET(3, Kind.STORE, "write denyoom fast"),
+    GETDEL(2, Kind.STORE, "write fast"),
+    DEL(-2, Kind.STORE, "write"),
+    INCR(2, Kind.STORE, "write denyoom fast"),
+    DECR(2, Kind.STORE, "write denyoom fast"),
+    INCRBY(3, Kind.STORE, "write denyoom fast"),
+    DECRBY(3, Kind.STORE, "write denyoom fast"),
+    APPEND(3, Kind.STORE, "write denyoom fast"),
+    MSET(-3, Kind.STORE, "write denyoom"),
+    FLUSHALL(-1, Kind.STORE, "write"),
+    FLUSHDB(-1, Kind.STORE, "write"),
+    EXPIRE(-3, Kind.STORE, "write fast"),
+    PEXPIRE(-3, Kind.STORE, "write fast"),
+    PERSIST(2, Kind.STORE, "write fast"),
+    TTL(2, Kind.STORE, "readonly fast"),
+    PTTL(2, Kind.STORE, "readonly fast"),
+    PING(-1, Kind.CONNECTION, "fast"),
+    ECHO(2, Kind.CONNECTION, "loading stale fast"),
+    QUIT(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
+    INFO(-1, Kind.CONNECTION, "loading stale"),
+    TRANSFER(2, Kind.ADMINISTRATION, "admin"),
+    MEMBERS(1, Kind.ADMINISTRATION, "admin"),
+    ADDMEMBER(3, Kind.ADMINISTRATION, "admin"),
+    ADDWITNESS(3, Kind.ADMINISTRATION, "admin"),
+    REMOVEMEMBER(-2, Kind.ADMINISTRATION, "admin"),
+    REPLACEDISK(2, Kind.ADMINISTRATION, "admin"),
+    HELLO(-1, Kind.CONNECTION, "noscript loading stale fast no_auth allow_busy"),
+    CLIENT(-2, Kind.CONNECTION, ""),
+    COMMAND(-1, Kind.CONNECTION, "loading stale"),
+    CONFIG(-2, Kind.CONNECTION, ""),
+    SELECT(2, Kind.CONNECTION, "loading stale fast");
 
     /** Where a command is executed. */
     enum Kind {
-        /** It reads the state. */
-        READ,
-        /** It goes through the log. */
-        WRITE,
-        /** The connection answers it without the replica. */
+        /** It is a {@link KvCommand}. */
+        STORE,
+        /** It is about the connection or the server. */
         CONNECTION,
         /** It moves leadership or changes the members. */
         ADMINISTRATION
@@ -75,10 +74,12 @@ enum Verb {
 
     private final int arity;
     private final Kind kind;
+    private final String flags;
 
-    Verb(int arity, Kind kind) {
+    Verb(int arity, Kind kind, String flags) {
         this.arity = arity;
         this.kind = kind;
+        this.flags = flags;
     }
 
     Kind kind() {
@@ -97,23 +98,25 @@ enum Verb {
         return verb;
     }
 
+    /** Returns whether the answer describes the server or its cluster, which takes a few kilobytes. */
+    static boolean describesServer(Request request) {
+        Verb verb = BY_NAME.get(request.name());
+        return verb == INFO || verb == COMMAND || (verb != null && verb.kind == Kind.ADMINISTRATION);
+    }
+
     private static Refusal unknown(Request request) {
         if (OTHER_TYPES.contains(request.name())) {
             return new Refusal("ERR unknown command '" + request.name()
                     + "': this store has only strings, no lists, sets, hashes or streams. "
                     + "For redis-benchmark, use -t ping,set,get,incr,mset");
         }
-        StringBuilder text = new StringBuilder("ERR unknown command '")
-                .append(shortened(request.word(0).toUtf8()))
-                .append("', with args beginning with: ");
-        for (int i = 1; i < request.size() && text.length() < 256; i++) {
-            text.append('\'').append(shortened(request.word(i).toUtf8())).append("' ");
+        StringBuilder args = new StringBuilder();
+        for (int i = 1; i < request.size() && args.length() < Request.TEXT_LENGTH_MAX; i++) {
+            String word = request.text(i);
+            int length = Math.min(word.length(), Request.TEXT_LENGTH_MAX - args.length());
+            args.append('\'').append(word, 0, length).append("' ");
         }
-        return new Refusal(text.toString());
-    }
-
-    private static String shortened(String word) {
-        return word.length() <= 128 ? word : word.substring(0, 128);
+        return new Refusal("ERR unknown command '" + request.text(0) + "', with args beginning with: " + args);
     }
 
     private String lower() {
@@ -126,25 +129,22 @@ enum Verb {
     }
 
     private Reply describe() {
-        Reply flag = new Reply.Status(
-                switch (kind) {
-                    case READ -> "readonly";
-                    case WRITE -> "write";
-                    case CONNECTION -> "fast";
-                    case ADMINISTRATION -> "admin";
-                });
+        List<Reply> flagList = Arrays.stream(flags.split(" "))
+                .filter(flag -> !flag.isEmpty())
+                .<Reply>map(Reply.Status::new)
+                .toList();
         return new Reply.Array(List.of(
                 Reply.bulk(lower()),
                 new Reply.Int(arity),
-                new Reply.Array(List.of(flag)),
+                new Reply.Members(flagList),
                 new Reply.Int(firstKey()),
                 new Reply.Int(lastKey()),
                 new Reply.Int(this == MSET ? 2 : firstKey())));
     }
 
     private int firstKey() {
-        boolean isKeyed = kind == Kind.READ || kind == Kind.WRITE;
-        return isKeyed && !Set.of(DBSIZE, FLUSHALL, KEYS, SCAN).contains(this) ? 1 : 0;
+        boolean isKeyed = kind == Kind.STORE;
+        return isKeyed && !Set.of(DBSIZE, FLUSHALL, FLUSHDB, KEYS, SCAN).contains(this) ? 1 : 0;
     }
 
     private int lastKey() {

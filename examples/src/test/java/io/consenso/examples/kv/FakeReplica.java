@@ -26,15 +26,24 @@ final class FakeReplica implements AutoCloseable {
     private volatile boolean isSlow;
     private volatile boolean holdsQueries;
     private volatile @Nullable ConsensusException failure;
-    private long index;
+    private volatile long index;
+
+    FakeReplica() {
+        this(KvStore.VERSION);
+    }
+
+    FakeReplica(int version) {
+        store.versionRaised(version);
+    }
 
     Backend backend() {
         return new Backend(
                 "a",
                 this::propose,
                 this::query,
+                store::longestValueBytes,
                 Runnable::run,
-                FakeReplica::status,
+                this::status,
                 FakeReplica::transfer,
                 CompletableFuture::completedFuture,
                 CompletableFuture::completedFuture,
@@ -63,8 +72,20 @@ final class FakeReplica implements AutoCloseable {
         failure = exception;
     }
 
-    private CompletableFuture<Bytes> propose(Bytes command) {
-        return run(() -> store.apply(new Command(++index, 0, 0, 0, command)));
+    /** Returns the number of commands in the log. */
+    long commands() {
+        return index;
+    }
+
+    private CompletableFuture<Bytes> propose(Bytes command, int version) {
+        if (version > store.version()) {
+            return CompletableFuture.failedFuture(new ConsensusException.NotSupported("needs version " + version));
+        }
+        return run(() -> {
+            long next = index + 1;
+            index = next;
+            return store.apply(new Command(next, 0, 0, 0, command));
+        });
     }
 
     private CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
@@ -102,7 +123,7 @@ final class FakeReplica implements AutoCloseable {
         }
     }
 
-    private static Status status() {
+    private Status status() {
         Membership membership = Membership.of(List.of(PeerId.of("a")));
         Status.Latency none = new Status.Latency(0, 0, 0, 0, 0);
         return new Status(
@@ -120,7 +141,7 @@ final class FakeReplica implements AutoCloseable {
                 0,
                 none,
                 none,
-                Optional.empty());
+                Optional.ofNullable(failure).map(failed -> new Error("a\r\nrole:forged")));
     }
 
     @Override

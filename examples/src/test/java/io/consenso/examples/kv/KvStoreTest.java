@@ -239,9 +239,9 @@ class KvStoreTest {
         set("k", "v");
         byte[] written = written(store.snapshot());
         byte[] otherFormat = written.clone();
-        otherFormat[3] = 3;
+        otherFormat[3] = 4;
         assertThatThrownBy(() -> new KvStore().restore(new ByteArrayInputStream(otherFormat)))
-                .hasMessageContaining("format 3");
+                .hasMessageContaining("format 4");
         byte[] otherContent = written.clone();
         otherContent[written.length - 1]++;
         assertThatThrownBy(() -> new KvStore().restore(new ByteArrayInputStream(otherContent)))

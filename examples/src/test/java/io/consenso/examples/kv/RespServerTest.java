@@ -45,7 +45,7 @@ class RespServerTest {
     @BeforeEach
     void start() throws IOException {
         server = RespServer.bind(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), replica.backend(), ReadMode.LINEARIZABLE);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), replica.backend(), ReadMode.LINEARIZABLE, ClientMemory.ofHeap(100));
     }
 
     @AfterEach
@@ -180,16 +180,17 @@ class RespServerTest {
         assertThat(call("HELLO", "2")).startsWith(hello).endsWith("$7\r\nmodules\r\n*0\r\n");
         assertThat(call("hello")).startsWith(hello);
         assertThat(call("HELLO", "2", "SETNAME", "x")).startsWith(hello);
-        assertThat(call("HELLO", "2", "AUTH", "u", "p")).startsWith("-ERR Syntax error in HELLO option 'AUTH'");
+        assertThat(call("HELLO", "2", "AUTH", "u", "p")).startsWith("-WRONGPASS ");
+        assertThat(call("HELLO", "2", "AUTH", "default", "p")).startsWith(hello);
         assertThat(call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK\r\n");
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
-        assertThat(call("COMMAND", "COUNT")).isEqualTo(":39\r\n");
+        assertThat(call("COMMAND", "COUNT")).isEqualTo(":40\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
-        assertThat(call("COMMAND")).startsWith("*39\r\n*6\r\n$3\r\nget\r\n:2\r\n*1\r\n+readonly\r\n:1\r\n:1\r\n:1\r\n");
+        assertThat(call("COMMAND")).startsWith("*40\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
         assertThat(call("CONFIG", "GET", "save")).isEqualTo("*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
         assertThat(call("CONFIG", "GET", "appendonly")).isEqualTo("*2\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n");
         assertThat(call("CONFIG", "GET", "no-such")).isEqualTo("*0\r\n");
-        assertThat(call("CONFIG", "SET", "save", "")).startsWith("-ERR unknown subcommand");
+        assertThat(call("CONFIG", "SET", "save", "")).endsWith("can't set immutable config\r\n");
         assertThat(call("SELECT", "0")).isEqualTo("+OK\r\n");
         assertThat(call("PING")).isEqualTo("+PONG\r\n");
         assertThat(call("PING", "hi")).isEqualTo("$2\r\nhi\r\n");
@@ -297,7 +298,6 @@ class RespServerTest {
         assertThat(raw("*1\r\n*1\r\n")).startsWith("-ERR Protocol error: expected '$'");
         assertThat(raw("*1\r\n$-1\r\n")).startsWith("-ERR Protocol error: invalid bulk length");
         assertThat(raw("*x\r\nPING\r\n")).startsWith("-ERR Protocol error: ").doesNotContain("PONG");
-        assertThat(raw("*1\r\n$4\r\nPINGxx")).startsWith("-ERR Protocol error: ");
     }
 
     @Test
@@ -334,7 +334,7 @@ class RespServerTest {
     @Test
     void aPortInUseIsAnErrorWithItsName() {
         InetSocketAddress taken = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
-        assertThatThrownBy(() -> RespServer.bind(taken, replica.backend(), ReadMode.LOCAL))
+        assertThatThrownBy(() -> RespServer.bind(taken, replica.backend(), ReadMode.LOCAL, ClientMemory.ofHeap(1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on localhost:" + server.port());
     }

@@ -1,0 +1,61 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv;
+
+import io.consenso.Bytes;
+import io.consenso.Role;
+import io.consenso.examples.kv.KvCommand.Op;
+import io.consenso.runtime.Replica;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Submits the commands that no client sends, on the leader: the limit on the size, and an empty command when a key is
+ * due, because log time advances only with commands.
+ */
+final class LeaderTimer implements AutoCloseable {
+    private static final long PERIOD_MILLIS = 20;
+
+    /** While a snapshot is written, the store can take twice its size. The node and the clients need the rest. */
+    private static final int HEAP_SHARE = 4;
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+    private CompletableFuture<Bytes> last = CompletableFuture.completedFuture(Bytes.EMPTY);
+
+    /** @param maxMemory the option {@code --maxmemory} */
+    LeaderTimer(Replica replica, KvStore store, OptionalLong maxMemory) {
+        var unused = thread.scheduleWithFixedDelay(
+                () -> check(replica, store, maxMemory), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void check(Replica replica, KvStore store, OptionalLong maxMemory) {
+        Optional<KvCommand> due = due(store, maxMemory);
+        if (due.isPresent() && last.isDone() && replica.status().role() == Role.LEADER) {
+            last = replica.propose(due.get().encode(), due.get().op().version());
+        }
+    }
+
+    static Optional<KvCommand> due(KvStore store, OptionalLong maxMemory) {
+        if (store.version() >= Op.LIMIT.version()) {
+            MemoryLimit.Setting limit = store.limit();
+            if (maxMemory.isPresent() && !maxMemory.equals(limit.option())) {
+                return Optional.of(new KvCommand(Op.LIMIT_BY_OPTION, Bytes.ofLong(maxMemory.getAsLong())));
+            } else if (limit.bytes().isEmpty()) {
+                long bytes = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+                return Optional.of(new KvCommand(Op.LIMIT_BY_DEFAULT, Bytes.ofLong(bytes)));
+            }
+        }
+        return store.nextExpiryMillis() <= System.currentTimeMillis()
+                ? Optional.of(new KvCommand(Op.TICK))
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
