@@ -41,10 +41,14 @@ final class LoopThread extends FastThreadLocalThread implements LendingThread {
         lender = function;
     }
 
-    /** Undoes what handlers or tasks have left on the current thread, if it is of this class. */
+    /** Undoes what handlers or tasks have left on the current thread, if it is of this class. Never throws. */
     static void reset() {
-        if (Thread.currentThread() instanceof LoopThread thread) {
-            thread.surroundings.reset();
+        try {
+            if (Thread.currentThread() instanceof LoopThread thread) {
+                thread.surroundings.reset();
+            }
+        } catch (Throwable t) {
+            // An error would end the event loop. The next pass tries again.
         }
     }
 
