@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,17 +50,17 @@ record NameServers(Path file, int port) implements SystemResolver.Source {
         }
     }
 
-    private String servers(List<List<String>> settings) {
+    String servers(List<List<String>> settings) {
         return settings.stream()
                 .filter(words -> words.get(0).equals("nameserver"))
                 .map(words -> words.get(1))
                 .filter(server -> HostsFile.address(server, server).isPresent())
-                .map(server -> "dns://" + AddressText.format(server, port))
+                .map(server -> "dns://" + Addresses.format(server, port))
                 .collect(Collectors.joining(" "));
     }
 
     /** Returns the names to ask for, in order. A name with at least {@code ndots} dots is first tried as it is. */
-    private static List<String> fullNames(String name, List<List<String>> settings) {
+    static List<String> fullNames(String name, List<List<String>> settings) {
         if (name.endsWith(".")) {
             return List.of(name);
         }
