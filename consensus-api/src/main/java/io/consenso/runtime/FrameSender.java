@@ -8,8 +8,12 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
 import io.consenso.spi.Frame;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Sends frames to the other members. Each frame contains the storage ids of this replica and of the receiver. If the
@@ -45,6 +49,28 @@ final class FrameSender {
             prepared.add(new Prepared(send.to(), prefix, () -> codec.encode(message)));
         }
         return prepared;
+    }
+
+    /**
+     * Runs a change of the members, and returns the poll without the messages for peers that the change gives another
+     * storage. The engine may have made them before the change, from what it knew of the former storage. Loop lane.
+     */
+    <M> Ready<M> acrossChange(Ready<M> ready, Runnable change) {
+        Map<PeerId, Long> before = new HashMap<>();
+        Stream.concat(ready.sendNow().stream(), ready.sendAfterPersist().stream())
+                .forEach(send -> before.put(send.to(), stored.engineAddressOf(send.to())));
+        change.run();
+        Predicate<Ready.Send<M>> isForSameStorage = send -> {
+            long former = before.getOrDefault(send.to(), Envelope.ANY_STORAGE);
+            return former == Envelope.ANY_STORAGE || former == stored.engineAddressOf(send.to());
+        };
+        return new Ready<>(
+                ready.batch(),
+                ready.persist(),
+                ready.sendNow().stream().filter(isForSameStorage).toList(),
+                ready.sendAfterPersist().stream().filter(isForSameStorage).toList(),
+                ready.progress(),
+                ready.wakeAtNanos());
     }
 
     /** Loop lane. */

@@ -597,13 +597,14 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         process(engine.poll(), parts.host().nanoTime());
     }
 
-    private void process(Ready<M> ready, long now) {
+    private void process(Ready<M> polled, long now) {
         isProcessing = true;
         entryBytesReceived = 0;
-        if (!progress.membership().equals(ready.progress().membership())) {
-            // The messages of this poll may be for new members.
-            formation.follow(ready.progress().membership());
-        }
+        Membership members = polled.progress().membership();
+        // The messages of this poll may be for new members.
+        Ready<M> ready = progress.membership().equals(members)
+                ? polled
+                : frames.acrossChange(polled, () -> formation.follow(members));
         log.stored().follow(ready.progress().role());
         log.stored().raise(apply.version());
         log.stored().identify(parts.identity().groupId());

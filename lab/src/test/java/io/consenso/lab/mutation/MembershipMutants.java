@@ -517,6 +517,13 @@ final class MembershipMutants {
                         "members.isWitness(parts.self()) && members.voters().isEmpty()",
                         "ReplicaWitnessTest#aReplicaThatWasStartedAsAnotherKindOfMemberHalts"),
                 mutant(
+                        "message-for-the-lost-storage-reaches-the-new-one",
+                        "A message that the engine made for one storage is not sent to another.",
+                        "runtime/FrameSender",
+                        "former == stored.engineAddressOf(send.to())",
+                        "former != Envelope.ANY_STORAGE",
+                        "ReplicaLostDiskTest#aMessageForTheLostStorageDoesNotReachTheNewOne"),
+                mutant(
                         "new-storage-taken-for-the-old-member",
                         "A replica with a new storage is not the member that had its name.",
                         "runtime/StoredState",

@@ -63,6 +63,26 @@ class ReplicaLostDiskTest extends ReplicaTest {
         }
     }
 
+    /** After its pause, the leader makes a heartbeat for the lost storage and adds the new one in the same step. */
+    @Test
+    void aMessageForTheLostStorageDoesNotReachTheNewOne() {
+        for (int pauseAt = 100; pauseAt <= 220; pauseAt += 15) {
+            PeerId leader = start(3);
+            PeerId lost = others(leader).get(0);
+            proposeMany(leader, 10, "a");
+            assertAllAgree();
+            cluster.loseDisk(lost);
+            run(300);
+            delayMessages(10, 0);
+            CompletableFuture<Membership> replaced = cluster.replaceStorage(leader, lost);
+            run(pauseAt);
+            node(leader).pause(Duration.ofMillis(120));
+            runUntil(() -> replaced.isDone() || !cluster.halted().isEmpty());
+            assertThat(cluster.halted()).as("pause at %d ms", pauseAt).isEmpty();
+            assertThat(replaced).isCompleted();
+        }
+    }
+
     @Test
     void aStorageIsReplacedOnlyIfTheMemberRunsWithANewOne() {
         PeerId leader = start(3);
