@@ -7,7 +7,9 @@ import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProcessRunner<M, P extends Process<M>> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessRunner.class);
+    private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
     private final Member member;
     private final P process;
@@ -47,7 +50,7 @@ public final class ProcessRunner<M, P extends Process<M>> implements AutoCloseab
         this.process = process;
         this.codec = codec;
         this.onEnd = onEnd;
-        lane = member.host().lane(member.group() + "/" + member.self());
+        lane = Surroundings.capture().around(member.host().lane(member.group() + "/" + member.self()));
     }
 
     /**
@@ -84,12 +87,12 @@ public final class ProcessRunner<M, P extends Process<M>> implements AutoCloseab
         return messagesSent.get();
     }
 
-    /** Ends the process and waits until its last call has returned. Idempotent. */
+    /** Ends the process and waits until its last call has returned, at most five seconds. Idempotent. */
     @Override
     public void close() {
         member.transport().unsubscribe(member.group());
         lane.execute(() -> end(new IllegalStateException(member.self() + " was closed")));
-        lane.close();
+        lane.close(CLOSE_NANOS_MAX);
     }
 
     private void callNow(Input<M, P> input) {

@@ -4,6 +4,7 @@ package io.consenso.coordination.agreement;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.coordination.ApplicationCalls;
 import io.consenso.coordination.Member;
 import io.consenso.coordination.ProcessRunner;
 import io.consenso.coordination.Send;
@@ -98,9 +99,9 @@ final class RoundAgreement<V> implements Agreement<V> {
     private static <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to) {
         CompletableFuture<T> unused = from.whenComplete((value, thrown) -> {
             if (thrown == null) {
-                to.complete(value);
+                ApplicationCalls.complete(to, value);
             } else {
-                to.completeExceptionally(thrown);
+                ApplicationCalls.fail(to, thrown);
             }
         });
     }

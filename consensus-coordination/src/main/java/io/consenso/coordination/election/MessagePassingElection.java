@@ -3,6 +3,7 @@
 package io.consenso.coordination.election;
 
 import io.consenso.PeerId;
+import io.consenso.coordination.ApplicationCalls;
 import io.consenso.coordination.Member;
 import io.consenso.coordination.ProcessRunner;
 import io.consenso.coordination.Send;
@@ -68,7 +69,7 @@ abstract class MessagePassingElection<M> implements Election {
 
     private void complete(Object key, CompletableFuture<Void> done) {
         steppingDown.remove(key);
-        done.complete(null);
+        ApplicationCalls.complete(done);
     }
 
     private void end() {
@@ -88,14 +89,14 @@ abstract class MessagePassingElection<M> implements Election {
 
         List<Send<M>> listen(ElectionListener listener) {
             listeners.add(listener);
-            listener.onLeader(current);
+            ApplicationCalls.tell(() -> listener.onLeader(current));
             return List.of();
         }
 
         void announce(Optional<Leadership> now) {
             if (!now.equals(current)) {
                 current = now;
-                listeners.forEach(listener -> listener.onLeader(now));
+                ApplicationCalls.tellAll(listeners, listener -> listener.onLeader(now));
             }
         }
 

@@ -22,7 +22,7 @@ abstract class MessagePassingMutex<M> implements BoundedMutex {
     private static final Duration DEADLINE_MAX = Duration.ofDays(3_650);
 
     private final Member member;
-    private final PendingGrants pending = new PendingGrants();
+    private final PendingGrants pending = new PendingGrants(this::releaseUnwanted);
     private final AtomicLong numbers;
     private final ProcessRunner<M, MutexProcess<M>> runner;
 
@@ -60,6 +60,10 @@ abstract class MessagePassingMutex<M> implements BoundedMutex {
             return List.of();
         });
         return sent;
+    }
+
+    private void releaseUnwanted(MutexGrant grant) {
+        var unused = release(grant);
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.mutex;
 
+import io.consenso.coordination.ApplicationCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The futures of waiting requests and the current grants. Thread-safe. */
@@ -19,6 +21,12 @@ final class PendingGrants implements MutexObserver {
     private final Map<MutexGrant, Long> heldUntil = new ConcurrentHashMap<>();
     private final List<GrantListener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Throwable ended;
+    private final Consumer<MutexGrant> onUnwanted;
+
+    /** @param onUnwanted releases a grant whose future the caller has cancelled or completed */
+    PendingGrants(Consumer<MutexGrant> onUnwanted) {
+        this.onUnwanted = onUnwanted;
+    }
 
     CompletableFuture<MutexGrant> await(long number) {
         CompletableFuture<MutexGrant> future = new CompletableFuture<>();
@@ -38,7 +46,7 @@ final class PendingGrants implements MutexObserver {
     void released(long number) {
         CompletableFuture<Void> future = releases.remove(number);
         if (future != null) {
-            future.complete(null);
+            ApplicationCalls.complete(future);
         }
     }
 
@@ -70,7 +78,9 @@ final class PendingGrants implements MutexObserver {
         CompletableFuture<MutexGrant> future = acquires.remove(request.number());
         if (future != null) {
             heldUntil.put(grant, untilNanos);
-            future.complete(grant);
+            if (!ApplicationCalls.complete(future, grant)) {
+                onUnwanted.accept(grant);
+            }
         }
     }
 
@@ -78,14 +88,14 @@ final class PendingGrants implements MutexObserver {
     public void failed(Request request, MutexException why) {
         CompletableFuture<MutexGrant> future = acquires.remove(request.number());
         if (future != null) {
-            future.completeExceptionally(why);
+            ApplicationCalls.fail(future, why);
         }
     }
 
     @Override
     public void lost(MutexGrant grant) {
         heldUntil.remove(grant);
-        listeners.forEach(listener -> listener.onLost(grant));
+        ApplicationCalls.tellAll(listeners, listener -> listener.onLost(grant));
     }
 
     private void failIfEnded() {
@@ -97,8 +107,8 @@ final class PendingGrants implements MutexObserver {
         for (Long number : new ArrayList<>(acquires.keySet())) {
             CompletableFuture<MutexGrant> future = acquires.remove(number);
             if (future != null) {
-                future.completeExceptionally(
-                        new MutexException.Unavailable("the mutex has stopped: " + why.getMessage()));
+                ApplicationCalls.fail(
+                        future, new MutexException.Unavailable("the mutex has stopped: " + why.getMessage()));
             }
         }
         List.copyOf(releases.keySet()).forEach(this::released);

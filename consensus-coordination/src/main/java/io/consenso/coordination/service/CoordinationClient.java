@@ -8,6 +8,7 @@ import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ final class CoordinationClient implements MachineObserver {
         this.group = group;
         this.machine = machine;
         this.host = host;
-        lane = host.lane("coordination");
+        lane = Surroundings.capture().around(host.lane("coordination"));
         // In a command, 0 means that no client sent it.
         id = host.random().nextLong() | 1;
         lease = new Lease(host, options.lease().toNanos());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.ApplicationCalls;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -72,7 +73,7 @@ public final class Grant extends Hold {
     void lose() {
         isOver = true;
         if (!isReleased) {
-            lost.complete(null);
+            ApplicationCalls.complete(lost);
         }
     }
 }

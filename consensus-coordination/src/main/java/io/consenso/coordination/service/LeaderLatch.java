@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.ApplicationCalls;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -109,7 +110,7 @@ public final class LeaderLatch implements AutoCloseable {
             }
             CompletableFuture<Void> released =
                     grant == null ? CompletableFuture.completedFuture(null) : grant.release();
-            CompletableFuture<Void> unused = released.thenRun(() -> resigned.complete(null));
+            CompletableFuture<Void> unused = released.thenRun(() -> ApplicationCalls.complete(resigned));
         });
         return resigned;
     }
@@ -133,12 +134,12 @@ public final class LeaderLatch implements AutoCloseable {
 
     /**
      * Adds a listener. It is called at once with the current leader, and then after each change, on the client's lane.
-     * It may miss intermediate leaders if changes follow each other quickly. Must not block or throw.
+     * It may miss intermediate leaders if changes follow each other quickly. Must not block. An exception is logged.
      */
     public void listen(Consumer<Optional<Leader>> listener) {
         client.execute(() -> {
             listeners.add(listener);
-            listener.accept(leader());
+            ApplicationCalls.tell(() -> listener.accept(leader()));
         });
     }
 
@@ -147,7 +148,7 @@ public final class LeaderLatch implements AutoCloseable {
         Optional<Leader> leader = leader();
         if (!isClosed && !leader.equals(reported)) {
             reported = leader;
-            listeners.forEach(listener -> listener.accept(leader));
+            ApplicationCalls.tellAll(listeners, listener -> listener.accept(leader));
         }
     }
 

@@ -4,7 +4,7 @@ package io.consenso.coordination.service;
 
 import org.slf4j.LoggerFactory;
 
-/** Receives the changes of a {@link SharedMap}. Called on the client's lane. Must not block or throw. */
+/** Receives the changes of a {@link SharedMap}. Called on the client's lane. Must not block. An exception is logged. */
 public interface MapWatcher {
     /** An entry has changed. Called once for each change, in the order of the log. */
     void onChange(MapChange change);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.ApplicationCalls;
 import io.consenso.coordination.service.proto.Enter;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
@@ -75,12 +76,12 @@ final class PendingAcquire {
     /** Completes the future with the grant. Returns false if the caller has completed it before. */
     boolean succeed(Grant grant) {
         isAnswered = true;
-        return result.complete(grant);
+        return ApplicationCalls.complete(result, grant);
     }
 
     void fail(Throwable failure) {
         isAnswered = true;
-        result.completeExceptionally(failure);
+        ApplicationCalls.fail(result, failure);
     }
 
     /** Returns the id of the request in the log. */

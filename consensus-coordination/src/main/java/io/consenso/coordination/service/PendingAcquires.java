@@ -3,6 +3,7 @@
 package io.consenso.coordination.service;
 
 import io.consenso.ConsensusException;
+import io.consenso.coordination.ApplicationCalls;
 import io.consenso.coordination.service.PendingAcquire.Stage;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationReply;
@@ -319,7 +320,7 @@ final class PendingAcquires {
                 client.watchers().firstChanged(acquire.key());
             }
             CompletableFuture<Void> unused =
-                    client.releases().done(acquire.id()).thenRun(() -> released.complete(null));
+                    client.releases().done(acquire.id()).thenRun(() -> ApplicationCalls.complete(released));
         });
         return released;
     }

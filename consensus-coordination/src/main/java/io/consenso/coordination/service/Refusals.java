@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.ForeignText;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.Refusal;
 
@@ -23,8 +24,8 @@ final class Refusals {
 
     static RuntimeException of(Refusal refusal) {
         return refusal.getReason() == Refusal.Reason.BUSY
-                ? new Busy(refusal.getText())
-                : new CoordinationException.Refused(refusal.getText());
+                ? new Busy(ForeignText.line(refusal.getText()))
+                : new CoordinationException.Refused(ForeignText.line(refusal.getText()));
     }
 
     /** Returns the reply, or throws an exception if it is a refusal. */

@@ -7,6 +7,7 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
+import io.consenso.coordination.ApplicationCalls;
 import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;
@@ -15,6 +16,7 @@ import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.KeepAlive;
 import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +46,7 @@ final class RemoteState {
 
     RemoteState(Client client, Host host) {
         this.client = client;
-        lane = host.lane("coordination-state");
+        lane = Surroundings.capture().around(host.lane("coordination-state"));
     }
 
     CoordinationMachine machine() {
@@ -148,7 +150,7 @@ final class RemoteState {
 
     private void release() {
         for (Held next : take(first -> isStopped || first.index() <= knownIndex)) {
-            next.future().complete(next.reply());
+            ApplicationCalls.complete(next.future(), next.reply());
         }
         if (fault.isDone()) {
             abandon(Long.MAX_VALUE);
@@ -170,9 +172,9 @@ final class RemoteState {
 
     private void abandon(long upToIndex) {
         for (Held next : take(first -> first.index() <= upToIndex)) {
-            next.future()
-                    .completeExceptionally(
-                            new ConsensusException.OutcomeUnknown("applied, but the state after it has not arrived"));
+            ApplicationCalls.fail(
+                    next.future(),
+                    new ConsensusException.OutcomeUnknown("applied, but the state after it has not arrived"));
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.ApplicationCalls;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,11 +40,11 @@ final class Watchers {
     }
 
     void changed(String map, MapChange change) {
-        for (MapWatch watch : maps.getOrDefault(map, List.of())) {
+        ApplicationCalls.tellAll(maps.getOrDefault(map, List.of()), watch -> {
             if (watch.keys.test(change.key())) {
                 watch.watcher.onChange(change);
             }
-        }
+        });
     }
 
     /** Calls the watchers of the queue. */
@@ -52,11 +53,11 @@ final class Watchers {
     }
 
     void ended(Throwable cause) {
-        maps.values().forEach(all -> all.forEach(watch -> watch.watcher.onEnd(cause)));
+        maps.values().forEach(all -> ApplicationCalls.tellAll(all, watch -> watch.watcher.onEnd(cause)));
     }
 
     void missedChanges() {
-        maps.values().forEach(all -> all.forEach(watch -> watch.watcher.onMissedChanges()));
+        maps.values().forEach(all -> ApplicationCalls.tellAll(all, watch -> watch.watcher.onMissedChanges()));
         firsts.keySet().forEach(this::firstChanged);
     }
 }

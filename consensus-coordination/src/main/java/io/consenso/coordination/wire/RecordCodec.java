@@ -5,6 +5,7 @@ package io.consenso.coordination.wire;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
@@ -71,7 +72,7 @@ public final class RecordCodec<M extends Message> implements EngineFactory.Codec
             }
             return message;
         } catch (IOException | IllegalArgumentException e) {
-            throw new MalformedFrameException("not a message of this algorithm: " + e.getMessage(), e);
+            throw new MalformedFrameException("not a message of this algorithm: " + ForeignText.reason(e), e);
         }
     }
 

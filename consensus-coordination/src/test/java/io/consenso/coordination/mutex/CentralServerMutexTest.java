@@ -138,6 +138,32 @@ class CentralServerMutexTest {
     }
 
     @Test
+    void aGrantForACancelledFutureIsReleased() {
+        MutexGroup group = group();
+        MutexGrant held = group.enter(2, "r");
+        group.node(3).run(() -> group.mutex(3).acquire("r", MutexGroup.LONG).cancel(true));
+        group.run(Duration.ofMillis(FOUR_MESSAGES_MILLIS));
+        CompletableFuture<MutexGrant> next = group.acquire(4, "r");
+        group.leave(2, held);
+        group.run(Duration.ofMillis(2 * FOUR_MESSAGES_MILLIS));
+        assertThat(next).isCompleted();
+    }
+
+    @Test
+    void aListenerThatThrowsDoesNotStopTheMutex() {
+        MutexGroup group = group();
+        List<MutexGrant> lost = new ArrayList<>();
+        group.mutex(2).listen(grant -> {
+            throw new IllegalStateException("a listener");
+        });
+        group.mutex(2).listen(lost::add);
+        MutexGrant first = group.enter(2, "r");
+        group.run(LONGER_THAN_A_HOLD);
+        assertThat(lost).containsExactly(first);
+        group.enter(2, "r");
+    }
+
+    @Test
     void aCrashedServerIsDistinguishedFromASlowOne() {
         MutexGroup group = group();
         group.enter(2, "r");

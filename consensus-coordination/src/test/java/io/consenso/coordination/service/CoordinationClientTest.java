@@ -55,6 +55,29 @@ class CoordinationClientTest {
         }
     }
 
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> void throwUndeclared(Exception checked) throws E {
+        throw (E) checked;
+    }
+
+    @Test
+    void aListenerLeavesNeitherAnExceptionNorAnInterruptToTheNext() {
+        try (OneLog log = new OneLog()) {
+            Coordination client = log.open("a");
+            LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
+            List<Boolean> interrupts = new ArrayList<>();
+            log.run(() -> latch.listen(leader -> {
+                Thread.currentThread().interrupt();
+                CoordinationClientTest.<RuntimeException>throwUndeclared(new InterruptedException());
+            }));
+            log.run(() ->
+                    latch.listen(leader -> interrupts.add(Thread.currentThread().isInterrupted())));
+            log.run(latch::campaign);
+            log.runLeases(1);
+            assertThat(interrupts).containsExactly(false, false);
+        }
+    }
+
     @Test
     void bothCallsOfCloseWaitUntilAllIsGivenUp() {
         try (OneLog log = new OneLog()) {
