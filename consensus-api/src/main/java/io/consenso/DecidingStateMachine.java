@@ -24,7 +24,7 @@ public non-sealed interface DecidingStateMachine extends ReplicatedState {
      * Returns the decision for a command. Called on the leader before the command is ordered. It is not known yet which
      * commands will be applied before this one. Logic that depends on them belongs in {@link #apply}.
      *
-     * <p>If this method throws a {@code RuntimeException}, the command is rejected: {@code propose} fails with
+     * <p>If this method throws an exception, the command is rejected: {@code propose} fails with
      * {@link ConsensusException.Rejected}, and no replica calls {@link #apply} for it. The same happens if the decision
      * is larger than the maximum size of a command. An {@code Error} halts the leader, and the next leader decides
      * again.

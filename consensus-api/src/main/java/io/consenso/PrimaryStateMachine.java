@@ -27,7 +27,7 @@ public non-sealed interface PrimaryStateMachine extends ReplicatedState {
      * Computes the update and the reply for a request. Called only on the primary. Must not change the state. May use
      * any source of time and randomness. The time and seed of the command are logged, and its time never decreases.
      *
-     * <p>If this method throws a {@code RuntimeException}, the request is rejected: {@code propose} fails with
+     * <p>If this method throws an exception, the request is rejected: {@code propose} fails with
      * {@link ConsensusException.Rejected}, and the state does not change. The same happens if update and reply together
      * are larger than the maximum size of a command. An {@code Error} halts the primary, and the next primary executes
      * the request again.
@@ -41,6 +41,9 @@ public non-sealed interface PrimaryStateMachine extends ReplicatedState {
      * Each result must be computed on the state that includes the updates before it. Requests without a result are
      * passed again later. The default implementation executes only the first request. If this method throws, the first
      * request is executed again alone.
+     *
+     * <p>There may be thousands of requests. If results can be large, return when they have about a megabyte; those that
+     * do not fit into the log entry are discarded.
      *
      * @param requests the waiting requests, at least one
      */

@@ -25,11 +25,11 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * Called when a session expires: the log contains no command of its replica for longer than that replica's
      * {@code ReplicaOptions.sessionTtl}. The replica is down, disconnected or idle. No further command of this session
      * will be applied. The state machine may release locks or leases that the session holds. If there are more than
-     * 16,384 sessions, those that were idle longest expire early.
+     * 16,384 sessions, those that were idle longest expire early. Also called when a remote client closes.
      *
      * <p>Every replica calls this method at the same position between two commands. Expiry uses the time in the log,
-     * which does not advance while no commands are proposed. The method must be deterministic in every style. A
-     * {@code RuntimeException} is logged, and the session expires anyway. An {@code Error} halts this replica.
+     * which does not advance while no commands are proposed. The method must be deterministic in every style. An
+     * exception is logged, and the session expires anyway. An {@code Error} halts this replica.
      *
      * @param session see {@link Command#session()}
      * @param timeMillis see {@link Command#timeMillis()}
@@ -41,7 +41,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * with {@code ReplicaOptions.version}, and always will. Every replica calls this method at the same position between
      * two commands, so the state machine can change what its commands do from here on. It can also write snapshots in the
      * new format; before, some members could not read them. A replica that starts or restores a snapshot calls it before
-     * {@link #restore}. A group starts with version 1. A {@code RuntimeException} is logged.
+     * {@link #restore}. A group starts with version 1. An exception is logged.
      */
     default void versionRaised(int version) {}
 
@@ -50,7 +50,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * recovered. Acknowledged commands may be missing, so numbers that the state machine gives out, such as order numbers
      * or fencing tokens, may already be in use. It can skip them here. Every replica calls this method at the same position,
      * before the first command of the new history. A group that is held below version 3 of the library gets the call when
-     * its version rises. It must be deterministic. A {@code RuntimeException} is logged.
+     * its version rises. It must be deterministic. An exception is logged.
      *
      * @param timeMillis the wall clock of the leader, equal on all replicas
      */

@@ -21,7 +21,7 @@ public non-sealed interface StateMachine extends ReplicatedState {
     /**
      * Changes the state and returns the reply.
      *
-     * <p>If this method throws a {@code RuntimeException}, {@code propose} fails with
+     * <p>If this method throws an exception, checked or not, {@code propose} fails with
      * {@link ConsensusException.Rejected}, and the command counts as applied. The exception must be as deterministic as
      * a reply, including its message. See {@link ConsensusException.Rejected#by} for what the caller gets.
      *
@@ -29,8 +29,9 @@ public non-sealed interface StateMachine extends ReplicatedState {
      * remain on every replica.
      *
      * <p>An {@code Error} halts this replica. Throw one if the state is corrupt or a local resource fails. An
-     * {@code UncheckedIOException} from a local disk would count as the reply, and the replicas would differ. A checked
-     * exception, which other JVM languages can throw here, halts the replica like an {@code Error}.
+     * {@code UncheckedIOException} from a local disk would count as the reply, and the replicas would differ.
+     *
+     * <p>Limit the size of one reply. An {@code OutOfMemoryError} here would halt every replica, also after a restart.
      */
     Bytes apply(Command command);
 }

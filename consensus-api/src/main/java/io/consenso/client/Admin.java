@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import com.google.protobuf.ByteString;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.Health;
 import io.consenso.Membership;
@@ -26,11 +27,14 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like
- * those of {@link io.consenso.runtime.Replica}, and may take up to ten minutes. With TLS, all operations except those
- * that read the status need the certificate of an administrator. Thread-safe.
+ * those of {@link io.consenso.runtime.Replica}, and may take up to ten minutes while the leader confirms that it works
+ * on them. If it is silent for the request timeout, they fail with {@code OutcomeUnknown}. With TLS, all operations
+ * except those that read the status need the certificate of an administrator. Thread-safe.
  */
 public final class Admin {
-    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES_MIN = 16 << 10;
+    private static final int CHUNK_BYTES_FIRST = 128 << 10;
+    private static final int CHUNK_BYTES_MAX = 1 << 20;
 
     private final Client client;
     private final Duration timeout;
@@ -55,7 +59,7 @@ public final class Admin {
             MemberReport report = answer.reply().getStatus();
             return new MemberStatus(
                     PeerId.of(report.getSelf()),
-                    report.getEngine(),
+                    ForeignText.line(report.getEngine()),
                     Role.valueOf(report.getRole()),
                     report.getEpoch(),
                     report.getCommitIndex(),
@@ -64,7 +68,9 @@ public final class Admin {
                     MembershipCodec.decode(report.getMembership()),
                     new Health(
                             report.getLive(),
-                            report.hasProblem() ? Optional.of(report.getProblem()) : Optional.empty()));
+                            report.hasProblem()
+                                    ? Optional.of(ForeignText.line(report.getProblem()))
+                                    : Optional.empty()));
         });
     }
 
@@ -81,7 +87,10 @@ public final class Admin {
 
     /** Returns the members that the leader knows. */
     public CompletableFuture<Membership> members() {
-        return status(Routes::leader, timeout).thenApply(MemberStatus::membership);
+        CompletableFuture<MemberStatus> status = status(Routes::leader, timeout);
+        CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
+        var unused = members.whenComplete((known, failure) -> status.cancel(false));
+        return members;
     }
 
     /** Changes the members. Derive the argument from {@link #members}. */
@@ -131,15 +140,39 @@ public final class Admin {
     /**
      * Writes a backup that contains all commands that were acknowledged before this call, and the name of the group.
      * {@link Backup#verify} and {@link Backup#restore} read it. Does not close the stream. If the future fails, discard
-     * what was written and try again.
+     * what was written and try again. Cancelling the future ends the backup after the current write.
      */
     public CompletableFuture<Backup> backup(OutputStream out) {
-        return client.call(
-                        ClientRequest.newBuilder().setCheckpoint(true),
-                        Routes::leader,
-                        timeout,
-                        taken -> new Download(taken, out))
-                .thenCompose(Download::next);
+        CompletableFuture<Backup> done = new CompletableFuture<>();
+        CompletableFuture<Calls.Answer> taken =
+                client.call(ClientRequest.newBuilder().setCheckpoint(true), Routes::leader, timeout, answer -> answer);
+        continueWith(taken, done, answer -> new Download(answer, out, done).next());
+        // As with members(), handlers of the result get a failure inside a CompletionException.
+        CompletableFuture<Backup> result = done.copy();
+        var unused = result.whenComplete((backup, failure) -> {
+            done.cancel(false);
+            taken.cancel(false);
+        });
+        return result;
+    }
+
+    private interface Step {
+        void take(Calls.Answer answer) throws IOException;
+    }
+
+    /** Takes the next step of a backup that has not ended. The stream belongs to the application and may throw anything. */
+    private static void continueWith(CompletableFuture<Calls.Answer> call, CompletableFuture<Backup> done, Step step) {
+        var unused = call.whenComplete((answer, failure) -> {
+            try {
+                if (failure != null) {
+                    done.completeExceptionally(failure);
+                } else if (!done.isDone()) {
+                    step.take(answer);
+                }
+            } catch (Throwable t) {
+                done.completeExceptionally(t);
+            }
+        });
     }
 
     /** Copies a snapshot, one chunk after the other. */
@@ -147,36 +180,40 @@ public final class Admin {
         private final PeerId source;
         private final BackupWriter writer;
         private final SnapshotRequest.Builder request;
-        private final CompletableFuture<Backup> done = new CompletableFuture<>();
+        private final CompletableFuture<Backup> done;
 
-        Download(Calls.Answer taken, OutputStream out) {
+        Download(Calls.Answer taken, OutputStream out, CompletableFuture<Backup> done) {
+            this.done = done;
             writer = new BackupWriter(out, client.group());
             source = taken.member();
             SnapshotChunk snapshot = taken.reply().getChunk();
             request = SnapshotRequest.newBuilder()
                     .setIndex(snapshot.getIndex())
                     .setEpoch(snapshot.getEpoch())
-                    .setBytesMax(CHUNK_BYTES);
+                    .setBytesMax(CHUNK_BYTES_FIRST);
         }
 
-        CompletableFuture<Backup> next() {
-            var unused = client.call(
-                            ClientRequest.newBuilder().setReadSnapshot(request),
-                            routes -> routes.member(source),
-                            timeout,
-                            Calls.Answer::reply)
-                    .whenComplete((reply, failure) -> {
-                        try {
-                            if (failure == null) {
-                                write(reply.getChunk(), reply.getValue());
-                            } else {
-                                done.completeExceptionally(failure);
-                            }
-                        } catch (IOException | RuntimeException e) {
-                            done.completeExceptionally(e);
-                        }
-                    });
-            return done;
+        void next() {
+            long start = client.nanoTime();
+            CompletableFuture<Calls.Answer> chunk = client.call(
+                    ClientRequest.newBuilder().setReadSnapshot(request),
+                    routes -> routes.member(source),
+                    timeout,
+                    answer -> answer);
+            continueWith(chunk, done, answer -> {
+                adaptTo(client.nanoTime() - start);
+                write(answer.reply().getChunk(), answer.reply().getValue());
+            });
+        }
+
+        /** Each chunk must arrive within the timeout, also over a slow link. */
+        private void adaptTo(long tookNanos) {
+            long timeoutNanos = Client.nanosOf(timeout);
+            if (tookNanos < timeoutNanos / 4) {
+                request.setBytesMax(Math.min(CHUNK_BYTES_MAX, request.getBytesMax() * 2));
+            } else if (tookNanos > timeoutNanos / 2) {
+                request.setBytesMax(Math.max(CHUNK_BYTES_MIN, request.getBytesMax() / 2));
+            }
         }
 
         private void write(SnapshotChunk chunk, ByteString data) throws IOException {
@@ -188,7 +225,7 @@ public final class Admin {
             request.setOffset(request.getOffset() + data.size());
             // The last request is for no data. It tells the member that the snapshot may be replaced.
             if (!data.isEmpty()) {
-                var unused = next();
+                next();
             } else {
                 done.complete(writer.finish(snapshot)
                         .orElseThrow(() ->

@@ -6,20 +6,32 @@ import java.time.Duration;
 
 /** Decides when a message is sent again. The pause doubles each time, up to a limit. */
 final class Backoff {
+    private static final long FIRST_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long LAST_NANOS = Duration.ofSeconds(2).toNanos();
+
     private final long firstNanos;
     private final long lastNanos;
     private long pauseNanos;
     private long dueAtNanos = Long.MIN_VALUE;
 
     Backoff(Duration first, Duration last) {
-        firstNanos = first.toNanos();
-        lastNanos = last.toNanos();
+        this(first.toNanos(), last.toNanos());
+    }
+
+    private Backoff(long firstNanos, long lastNanos) {
+        this.firstNanos = firstNanos;
+        this.lastNanos = lastNanos;
         pauseNanos = firstNanos;
     }
 
     /** Returns the pauses for a request that was sent to a replica. */
     static Backoff ofRequest() {
-        return new Backoff(Duration.ofMillis(200), Duration.ofSeconds(2));
+        return ofRequest(Long.MAX_VALUE);
+    }
+
+    /** Returns the pauses for a request with this timeout. The first one ends well before it. */
+    static Backoff ofRequest(long timeoutNanos) {
+        return new Backoff(Math.min(FIRST_NANOS, timeoutNanos / 4 + 1), LAST_NANOS);
     }
 
     /** Returns whether the pause is over. If so, begins the next one. */

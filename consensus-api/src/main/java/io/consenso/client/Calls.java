@@ -3,24 +3,36 @@
 package io.consenso.client;
 
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The requests of a client, other than commands, that have no reply yet. Each is repeated until its deadline. A change
- * of the group goes to another replica only if the first one has said that it does not lead. Client lane only.
+ * The requests of a client, other than commands, that have no reply yet. A change of the group goes to another replica
+ * only if the first one has said that it does not lead. Client lane only.
+ *
+ * <p>If a reply is late, the client asks the replica whether it still has the request. That answer travels behind the
+ * reply, so a slow connection carries nothing twice. An older replica only answers with its location. It then gets the
+ * request again, and ignores it if it is in progress.
  */
 final class Calls {
     /** How long a replica may work on a snapshot or a change of the members. */
     private static final long WORK_NANOS_MAX = Duration.ofMinutes(11).toNanos();
+
+    /** A question with this many ids has 4 KiB. A replica reads such a frame even if it is overloaded. */
+    private static final int ASKED_MAX = 500;
 
     private final Routes routes;
     private final Map<Long, Call> open = new LinkedHashMap<>();
@@ -37,24 +49,49 @@ final class Calls {
         private final ClientRequest.Builder request;
         private final Target target;
         private final CompletableFuture<Answer> future;
+        private final long timeoutNanos;
         private final long deadlineNanos;
-        private final Backoff backoff = Backoff.ofRequest();
+        private final Backoff backoff;
         private Optional<PeerId> sentTo = Optional.empty();
 
-        Call(ClientRequest.Builder request, Target target, CompletableFuture<Answer> future, long deadlineNanos) {
+        /** Requests with higher ids were sent after the last copy of this one. */
+        private long sentAtId;
+
+        /** The id of the last question about that copy. */
+        private OptionalLong question = OptionalLong.empty();
+
+        /** Since when the replica has not confirmed that it works on the request. */
+        private OptionalLong unconfirmedSinceNanos = OptionalLong.empty();
+
+        /** Whether the replica has answered that it cannot execute the request now. */
+        private boolean isDeclined;
+
+        Call(
+                ClientRequest.Builder request,
+                Target target,
+                CompletableFuture<Answer> future,
+                long timeoutNanos,
+                long startNanos) {
             this.request = request;
             this.target = target;
             this.future = future;
-            this.deadlineNanos = deadlineNanos;
+            this.timeoutNanos = timeoutNanos;
+            deadlineNanos = startNanos + timeoutNanos;
+            backoff = Backoff.ofRequest(timeoutNanos);
         }
 
         boolean mayHaveChanged() {
-            return sentTo.isPresent()
-                    && (request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage());
+            return sentTo.isPresent() && isChange(request);
         }
 
+        void awaitConfirmation(long nowNanos) {
+            unconfirmedSinceNanos = OptionalLong.of(unconfirmedSinceNanos.orElse(nowNanos));
+        }
+
+        /** A change or a snapshot outlasts its deadline while the replica confirms within the timeout that it works. */
         boolean isLate(long nowNanos) {
-            boolean isWorking = mayHaveChanged() || (sentTo.isPresent() && request.hasCheckpoint());
+            boolean isWorking = (mayHaveChanged() || (sentTo.isPresent() && request.hasCheckpoint()))
+                    && nowNanos - unconfirmedSinceNanos.orElse(nowNanos) < timeoutNanos;
             return nowNanos - deadlineNanos >= (isWorking ? WORK_NANOS_MAX : 0);
         }
     }
@@ -67,56 +104,121 @@ final class Calls {
         return open.isEmpty();
     }
 
+    /** Returns whether the request may change the group. */
+    static boolean isChange(ClientRequest.Builder request) {
+        return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage();
+    }
+
+    /** Adds a request that began at {@code startNanos}. It is dropped when its future is cancelled. */
     void add(
             ClientRequest.Builder request,
             Target target,
             CompletableFuture<Answer> future,
-            long deadlineNanos,
+            long timeoutNanos,
+            long startNanos,
             long nowNanos) {
-        Call call = new Call(request, target, future, deadlineNanos);
-        register(call);
-        send(call, nowNanos);
+        if (!future.isDone()) {
+            Call call = new Call(request, target, future, timeoutNanos, startNanos);
+            register(call);
+            route(call, nowNanos);
+        }
     }
 
     private void register(Call call) {
         call.request.setId(routes.nextId());
         call.sentTo = Optional.empty();
+        call.unconfirmedSinceNanos = OptionalLong.empty();
         open.put(call.request.getId(), call);
     }
 
-    /** Repeats the requests that are due, and fails those that are late. */
+    /** Fails the requests that are past their deadlines. Sends the others, or asks about them, if that is due. */
     void run(long nowNanos) {
+        Map<PeerId, List<Call>> doubtful = new TreeMap<>();
         for (Call call : List.copyOf(open.values())) {
-            if (call.isLate(nowNanos)) {
+            if (call.future.isDone()) {
+                open.remove(call.request.getId());
+            } else if (call.isLate(nowNanos)) {
                 giveUp(call, routes.unanswered());
-            } else {
+            } else if (route(call, nowNanos) && call.backoff.tryNow(nowNanos)) {
+                if (call.isDeclined) {
+                    send(call, nowNanos);
+                } else {
+                    doubtful.computeIfAbsent(call.sentTo.orElseThrow(), peer -> new ArrayList<>())
+                            .add(call);
+                }
+                routes.search(nowNanos);
+            }
+        }
+        doubtful.forEach((peer, calls) -> ask(peer, calls, nowNanos));
+    }
+
+    /** Sends the request if it has a new target. Returns whether the target has got it before. */
+    private boolean route(Call call, long nowNanos) {
+        Optional<PeerId> before = call.sentTo;
+        call.sentTo = call.mayHaveChanged() ? before : call.target.in(routes);
+        if (call.sentTo.isEmpty()) {
+            routes.search(nowNanos);
+        } else if (!call.sentTo.equals(before)) {
+            call.backoff.restart(nowNanos);
+            send(call, nowNanos);
+        }
+        return call.sentTo.isPresent() && call.sentTo.equals(before);
+    }
+
+    private void send(Call call, long nowNanos) {
+        call.sentAtId = routes.nextId();
+        call.question = OptionalLong.empty();
+        call.isDeclined = false;
+        call.awaitConfirmation(nowNanos);
+        routes.send(call.sentTo.orElseThrow(), call.request);
+    }
+
+    private void ask(PeerId peer, List<Call> calls, long nowNanos) {
+        for (int from = 0; from < calls.size(); from += ASKED_MAX) {
+            ClientRequest.Builder question =
+                    ClientRequest.newBuilder().setId(routes.nextId()).setLocate(true);
+            for (Call call : calls.subList(from, Math.min(calls.size(), from + ASKED_MAX))) {
+                question.addAwaited(call.request.getId());
+                call.question = OptionalLong.of(question.getId());
+                call.awaitConfirmation(nowNanos);
+            }
+            routes.send(peer, question);
+        }
+    }
+
+    /** Repeats the requests that the replica may have lost, according to a location that it has sent after them. */
+    private void onLocation(PeerId from, ClientReply reply, long nowNanos) {
+        boolean isOlderBuild = !reply.getLocation().hasAwaited();
+        Set<Long> missing = Set.copyOf(reply.getLocation().getAwaited().getMissingList());
+        for (Call call : open.values()) {
+            if (call.question.isEmpty()
+                    || !call.sentTo.equals(Optional.of(from))
+                    || reply.getId() - call.sentAtId <= 0) {
+                continue;
+            }
+            boolean isMissing = missing.contains(call.request.getId());
+            boolean isConfirmed = isOlderBuild || (!isMissing && reply.getId() == call.question.getAsLong());
+            if (isOlderBuild || isMissing) {
                 send(call, nowNanos);
+            }
+            if (isConfirmed) {
+                call.unconfirmedSinceNanos = OptionalLong.empty();
             }
         }
     }
 
-    private void send(Call call, long nowNanos) {
-        Optional<PeerId> to = call.mayHaveChanged() ? call.sentTo : call.target.in(routes);
-        if (to.isEmpty()) {
-            routes.search(nowNanos);
-        } else if (!to.equals(call.sentTo)) {
-            call.backoff.restart(nowNanos);
-            routes.send(to.get(), call.request);
-        } else if (call.backoff.tryNow(nowNanos)) {
-            routes.send(to.get(), call.request);
-            routes.search(nowNanos);
-        }
-        call.sentTo = to;
-    }
-
-    void receive(PeerId from, ClientReply reply) {
+    void receive(PeerId from, ClientReply reply, long nowNanos) {
         Call call = open.get(reply.getId());
-        if (call == null
-                || (reply.getFailure().getKind() == ClientFailure.Kind.UNAVAILABLE
-                        && !call.mayHaveChanged()
-                        && !call.request.hasCheckpoint())) {
+        if (call == null) {
+            if (reply.hasLocation()) {
+                onLocation(from, reply, nowNanos);
+            }
+            return;
+        } else if (isRepeatedAfter(reply.getFailure(), call)) {
+            call.isDeclined |= call.sentTo.equals(Optional.of(from));
             return;
         }
+        PeerId member = routes.nameOf(from);
         open.remove(reply.getId());
         if (reply.hasLocation()) {
             // A new id, because the replica gives the same answer to each repetition of the old one.
@@ -124,7 +226,7 @@ final class Calls {
         } else if (reply.hasFailure()) {
             call.future.completeExceptionally(exception(reply.getFailure()));
         } else {
-            call.future.complete(new Answer(routes.nameOf(from), reply));
+            call.future.complete(new Answer(member, reply));
             if (call.mayHaveChanged()) {
                 // It may not lead any more.
                 routes.forget(from);
@@ -132,13 +234,26 @@ final class Calls {
         }
     }
 
+    private static boolean isRepeatedAfter(ClientFailure failure, Call call) {
+        if (failure.getKind() != ClientFailure.Kind.UNAVAILABLE) {
+            return false;
+        } else if (failure.getOverloaded()) {
+            // These are steps of a backup and of close(), which the caller cannot repeat.
+            return call.request.hasReadSnapshot() || call.request.hasOpen();
+        }
+        return !call.mayHaveChanged() && !call.request.hasCheckpoint();
+    }
+
     private ConsensusException exception(ClientFailure failure) {
-        String message = failure.getMessage();
+        String message = ForeignText.line(failure.getMessage());
+        if (failure.getOverloaded()) {
+            return new ConsensusException.Overloaded(message);
+        }
         return switch (failure.getKind()) {
             case UNAVAILABLE ->
                 new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
             case REFUSED -> new ConsensusException.ChangeRefused(message);
-            case REJECTED -> new ConsensusException.Rejected(message);
+            case REJECTED -> new ConsensusException.Rejected(failure.getMessage());
             case TOO_LARGE -> new ConsensusException.TooLarge(message);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);
         };
@@ -146,8 +261,13 @@ final class Calls {
 
     void disconnected(PeerId peer) {
         for (Call call : List.copyOf(open.values())) {
-            if (call.mayHaveChanged() && call.sentTo.equals(Optional.of(peer))) {
+            if (!call.sentTo.equals(Optional.of(peer))) {
+                continue;
+            }
+            if (call.mayHaveChanged()) {
                 giveUp(call, routes.unanswered());
+            } else {
+                call.sentTo = Optional.empty();
             }
         }
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.PeerId;
@@ -15,6 +16,7 @@ import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -43,11 +46,17 @@ import org.slf4j.LoggerFactory;
  * requests fail with {@link ConsensusException.Halted}. Open a new client then.
  *
  * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client.
+ * Cancelling the future of a query drops the query. A command or a change of the group continues.
  */
 public final class Client implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Client.class);
     private static final long TICK_NANOS = Duration.ofMillis(25).toNanos();
     private static final int REQUEST_OVERHEAD_BYTES = 128;
+    private static final long CLOSE_SESSION_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long CLOSE_CALLBACKS_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** About 73 years. Longer timeouts count as this one, so that differences of deadlines do not overflow. */
+    private static final long TIMEOUT_NANOS_MAX = Long.MAX_VALUE / 4;
 
     private final Transport transport;
     private final String group;
@@ -57,6 +66,7 @@ public final class Client implements AutoCloseable {
     private final Host.Lane callbacks;
 
     // Lane only.
+    private final Refusals refusals = new Refusals();
     private final Routes routes;
     private final Commands commands;
     private final Calls calls;
@@ -74,9 +84,9 @@ public final class Client implements AutoCloseable {
         this.options = options;
         this.host = host;
         lane = host.lane(group + "-client");
-        callbacks = host.lane(group + "-client-callbacks");
+        callbacks = Surroundings.capture().around(host.lane(group + "-client-callbacks"));
         RandomGenerator random = host.random();
-        routes = new Routes(transport, group, random.nextLong());
+        routes = new Routes(transport, group, refusals, random.nextLong());
         commands = new Commands(routes, options, random);
         calls = new Calls(routes);
     }
@@ -99,7 +109,13 @@ public final class Client implements AutoCloseable {
     /** Returns a client that uses this source of time, randomness and threads. */
     public static Client open(Transport transport, String group, ClientOptions options, Host host) {
         Client client = new Client(transport, group, options, host);
-        transport.subscribe(Transport.TO_CLIENT + group, client.new Inbox());
+        try {
+            transport.subscribe(Transport.TO_CLIENT + group, client.new Inbox());
+        } catch (RuntimeException e) {
+            client.lane.close();
+            client.callbacks.close();
+            throw e;
+        }
         return client;
     }
 
@@ -109,9 +125,10 @@ public final class Client implements AutoCloseable {
      * says whether the command may have been applied.
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
-        long deadline = host.nanoTime() + options.requestTimeout().toNanos();
+        long deadline = host.nanoTime() + nanosOf(options.requestTimeout());
         return this.<Bytes, Bytes>submit(
                 command.length(),
+                false,
                 reply -> reply,
                 result -> commands.add(new Commands.Pending(command, result, deadline), host.nanoTime()));
     }
@@ -180,16 +197,29 @@ public final class Client implements AutoCloseable {
 
     <T> CompletableFuture<T> call(
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
-        long deadline = host.nanoTime() + timeout.toNanos();
+        long start = host.nanoTime();
         return submit(
                 request.getQuery().getQuery().size(),
+                !Calls.isChange(request),
                 decode,
-                result -> calls.add(request, target, result, deadline, host.nanoTime()));
+                result -> calls.add(request, target, result, nanosOf(timeout), start, host.nanoTime()));
     }
 
-    /** Begins a request on the lane. The future of the application completes on the lane for callbacks. */
+    long nanoTime() {
+        return host.nanoTime();
+    }
+
+    static long nanosOf(Duration timeout) {
+        return Math.max(0, Math.min(TIMEOUT_NANOS_MAX, TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
+    /**
+     * Begins a request on the lane. The future of the application completes on the lane for callbacks.
+     *
+     * @param isDroppable whether the request ends if the application cancels or completes its future
+     */
     private synchronized <R, T> CompletableFuture<T> submit(
-            int bytes, Function<R, T> decode, Consumer<CompletableFuture<R>> begin) {
+            int bytes, boolean isDroppable, Function<R, T> decode, Consumer<CompletableFuture<R>> begin) {
         Optional<ConsensusException> refusal = refusal(bytes);
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
@@ -198,9 +228,16 @@ public final class Client implements AutoCloseable {
         pendingBytes += bytes;
         CompletableFuture<R> result = new CompletableFuture<>();
         CompletableFuture<T> future = new CompletableFuture<>();
+        AtomicBoolean isReleased = new AtomicBoolean();
+        if (isDroppable) {
+            var unused = future.whenComplete((value, failure) -> {
+                release(bytes, isReleased);
+                result.cancel(false);
+            });
+        }
         var unused = result.thenApply(decode)
                 .whenComplete((value, failure) -> callbacks.execute(() -> {
-                    release(bytes);
+                    release(bytes, isReleased);
                     if (failure == null) {
                         future.complete(value);
                     } else {
@@ -228,9 +265,13 @@ public final class Client implements AutoCloseable {
         return Optional.empty();
     }
 
-    private synchronized void release(int bytes) {
-        pending--;
-        pendingBytes -= bytes;
+    private void release(int bytes, AtomicBoolean isReleased) {
+        if (!isReleased.getAndSet(true)) {
+            synchronized (this) {
+                pending--;
+                pendingBytes -= bytes;
+            }
+        }
     }
 
     private void beginSubmitted() {
@@ -250,6 +291,10 @@ public final class Client implements AutoCloseable {
                     commands.failAll(failure);
                     calls.failAll(failure);
                 });
+        routes.refused(host.nanoTime()).ifPresent(failure -> {
+            commands.failUnsent(failure);
+            calls.failAll(failure);
+        });
         if (!isTicking && !(commands.isIdle() && calls.isIdle())) {
             isTicking = true;
             lane.after(TICK_NANOS, () -> {
@@ -264,13 +309,13 @@ public final class Client implements AutoCloseable {
         try {
             routes.admit(from, ClientReply.parseFrom(frame.asByteBuffer())).ifPresent(reply -> {
                 commands.receive(from, reply, host.nanoTime());
-                calls.receive(from, reply);
+                calls.receive(from, reply, host.nanoTime());
                 if (reply.hasLocation()) {
                     routes.located(from, reply.getLocation(), host.nanoTime());
                 }
             });
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            LOG.warn("client of {}: dropped an invalid frame from {}: {}", group, from, e.toString());
+            LOG.warn("client of {}: dropped an invalid frame from {}: {}", group, from, ForeignText.reason(e));
         }
         proceed();
     }
@@ -282,6 +327,9 @@ public final class Client implements AutoCloseable {
     /**
      * Fails the unanswered requests: commands that were sent with {@code OutcomeUnknown}, others with {@code Halted}.
      * Does not close the transport. Calling it again has no effect.
+     *
+     * <p>A client that has sent commands gives its session back, and waits at most one second for that. If it fails, the
+     * session expires later. Waits at most five seconds for callbacks.
      */
     @Override
     public void close() {
@@ -291,19 +339,44 @@ public final class Client implements AutoCloseable {
             }
             isClosed = true;
         }
+        CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
+        lane.defer(() -> closeSession(sessionClosed));
+        host.await(sessionClosed, CLOSE_SESSION_NANOS);
         transport.unsubscribe(Transport.TO_CLIENT + group);
         lane.execute(() -> {
             commands.failAll(closed());
             calls.failAll(closed());
         });
         lane.close();
-        callbacks.close();
+        callbacks.close(CLOSE_CALLBACKS_NANOS);
+    }
+
+    private void closeSession(CompletableFuture<Calls.Answer> done) {
+        long now = host.nanoTime();
+        commands.close()
+                .ifPresentOrElse(
+                        request -> calls.add(request, Routes::leader, done, CLOSE_SESSION_NANOS, now, now),
+                        () -> done.cancel(false));
+        proceed();
     }
 
     private final class Inbox implements Transport.Receiver {
         @Override
         public void onFrame(PeerId from, Bytes frame) {
             lane.execute(() -> receive(from, frame));
+        }
+
+        @Override
+        public void onConnect(PeerId peer) {
+            lane.execute(() -> refusals.connected(peer));
+        }
+
+        @Override
+        public void onRefusal(PeerId peer, String reason, boolean isLasting) {
+            lane.execute(() -> {
+                refusals.add(peer, reason, isLasting, host.nanoTime());
+                proceed();
+            });
         }
 
         @Override

@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The limits of a {@link Client}.
@@ -15,7 +16,10 @@ import java.time.Duration;
 public record ClientOptions(Duration requestTimeout, Duration sessionTtl, int pendingMax, long pendingBytesMax) {
     /** Throws {@link IllegalArgumentException} unless all values are positive. */
     public ClientOptions {
-        if (requestTimeout.toMillis() <= 0 || sessionTtl.toMillis() <= 0 || pendingMax <= 0 || pendingBytesMax <= 0) {
+        if (TimeUnit.MILLISECONDS.convert(requestTimeout) <= 0
+                || TimeUnit.MILLISECONDS.convert(sessionTtl) <= 0
+                || pendingMax <= 0
+                || pendingBytesMax <= 0) {
             throw new IllegalArgumentException("the times and limits of a client must be positive");
         }
     }

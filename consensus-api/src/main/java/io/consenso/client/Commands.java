@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientReply;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -45,6 +47,8 @@ final class Commands {
     private Optional<PeerId> leader = Optional.empty();
     private OpenedSession session = OpenedSession.getDefaultInstance();
     private boolean isOpen;
+    private boolean hasAskedToOpen;
+    private boolean isClosing;
     private long openId;
     private long usedAtNanos;
     private long nextSequence = 1;
@@ -58,7 +62,7 @@ final class Commands {
         open = OpenSession.newBuilder()
                 .setNonceHigh(random.nextLong())
                 .setNonceLow(random.nextLong())
-                .setTtlMillis(options.sessionTtl().toMillis())
+                .setTtlMillis(TimeUnit.MILLISECONDS.convert(options.sessionTtl()))
                 .build();
     }
 
@@ -92,7 +96,7 @@ final class Commands {
             reopen();
         }
         expire(nowNanos);
-        if (isIdle()) {
+        if (isIdle() || isClosing) {
             return;
         }
         if (leader.isEmpty()) {
@@ -101,9 +105,19 @@ final class Commands {
             sendNew(nowNanos);
             inquire(nowNanos);
         } else if (opening.tryNow(nowNanos)) {
+            hasAskedToOpen = true;
             routes.send(leader.get(), ClientRequest.newBuilder().setId(openId).setOpen(open));
             routes.search(nowNanos);
         }
+    }
+
+    /** Stops sending. Returns the request that closes the session, if the group may have opened it. */
+    Optional<ClientRequest.Builder> close() {
+        isClosing = true;
+        return hasAskedToOpen
+                ? Optional.of(
+                        ClientRequest.newBuilder().setOpen(open.toBuilder().setClose(true)))
+                : Optional.empty();
     }
 
     private void sendNew(long nowNanos) {
@@ -157,6 +171,7 @@ final class Commands {
                 .setFloor(sent.firstKey())
                 .setFirstSequence(first)
                 .setAttempt(attempt)
+                .setReportsLosses(true)
                 .addAllCommands(batch);
         routes.send(leader.orElseThrow(), ClientRequest.newBuilder().setCommands(commands));
     }
@@ -168,7 +183,7 @@ final class Commands {
     }
 
     void receive(PeerId from, ClientReply reply, long nowNanos) {
-        if (!leader.equals(Optional.of(from))) {
+        if (isClosing || !leader.equals(Optional.of(from))) {
             return;
         }
         boolean answersOpen = !isOpen && reply.getId() == openId;
@@ -181,7 +196,11 @@ final class Commands {
         } else if (answersOpen
                 && reply.getLocation().getLeads()
                 && !reply.getLocation().getNoSpace().isEmpty()) {
-            failUnsent(new ConsensusException.NoSpace(reply.getLocation().getNoSpace()));
+            failUnsent(new ConsensusException.NoSpace(
+                    ForeignText.line(reply.getLocation().getNoSpace())));
+        } else if (answersOpen && reply.getFailure().getOverloaded()) {
+            failUnsent(new ConsensusException.Overloaded(
+                    ForeignText.line(reply.getFailure().getMessage())));
         }
     }
 
@@ -211,7 +230,18 @@ final class Commands {
         }
         if (isOpen && results.hasIncompleteAttempt() && results.getIncompleteAttempt() == attempt) {
             resend(nowNanos);
+        } else if (isOpen && showsLoss(results)) {
+            attempt++;
+            send(nextSequence, List.of());
         }
+    }
+
+    /** Returns whether the leader says that it has sent results which have not arrived before this message. */
+    private boolean showsLoss(ClientResults results) {
+        return results.hasSentInAttempt()
+                && results.getSentInAttempt() == attempt
+                && !sent.isEmpty()
+                && sent.firstKey() < results.getFirstSequence();
     }
 
     /** Completes the first commands as far as they have results. Those below this number fail if they have none. */
@@ -234,15 +264,16 @@ final class Commands {
     }
 
     private void expire(long nowNanos) {
-        while (!sent.isEmpty() && sent.firstEntry().getValue().deadlineNanos() <= nowNanos) {
+        while (!sent.isEmpty() && sent.firstEntry().getValue().deadlineNanos() - nowNanos <= 0) {
             finishBelow(sent.firstKey() + 1, "no reply from the group before the deadline");
         }
-        while (!unsent.isEmpty() && unsent.element().deadlineNanos() <= nowNanos) {
+        while (!unsent.isEmpty() && unsent.element().deadlineNanos() - nowNanos <= 0) {
             unsent.remove().future().completeExceptionally(routes.unanswered());
         }
     }
 
-    private void failUnsent(ConsensusException failure) {
+    /** Fails the commands that were never sent. */
+    void failUnsent(ConsensusException failure) {
         while (!unsent.isEmpty()) {
             unsent.remove().future().completeExceptionally(failure);
         }

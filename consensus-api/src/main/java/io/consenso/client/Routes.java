@@ -46,6 +46,7 @@ final class Routes {
     /** The peers that were connected because a member has named them. */
     private final Set<PeerId> named = new HashSet<>();
 
+    private final Refusals refusals;
     private final UsedHistory history = new UsedHistory();
     private OptionalLong replacedSinceNanos = OptionalLong.empty();
     private Optional<PeerId> leader = Optional.empty();
@@ -53,9 +54,10 @@ final class Routes {
     private long epoch;
     private long lastId;
 
-    Routes(Transport transport, String group, long firstId) {
+    Routes(Transport transport, String group, Refusals refusals, long firstId) {
         this.transport = transport;
         this.group = group;
+        this.refusals = refusals;
         lastId = firstId;
     }
 
@@ -112,6 +114,11 @@ final class Routes {
 
     /** Returns what the client may believe of a reply. Empty if it must ignore it. */
     Optional<ClientReply> admit(PeerId from, ClientReply reply) {
+        refusals.connected(from);
+        if (reply.hasLocation()) {
+            // Throws if the name is invalid, before anything has changed.
+            var unused = PeerId.of(reply.getLocation().getSelf());
+        }
         // Without the id of the group, only the name shows that another process has taken the address of a member.
         boolean isMisnamed = !history.hasGroupId()
                 && named.contains(from)
@@ -154,8 +161,12 @@ final class Routes {
 
     private void connect(PeerId member, String address) {
         if (member(member).isEmpty()) {
-            named.add(member);
-            transport.connect(member, address);
+            try {
+                transport.connect(member, address);
+                named.add(member);
+            } catch (IllegalArgumentException e) {
+                // An older build has stored a mistyped address. The client must work, so that it can be corrected.
+            }
         }
     }
 
@@ -201,6 +212,16 @@ final class Routes {
                         + ", which may lack acknowledged commands. Open a new client to use it"));
     }
 
+    /** Returns a failure if every known peer refuses the connection. */
+    Optional<ConsensusException> refused(long nowNanos) {
+        if (!refusals.exist(nowNanos) || !answers.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<PeerId> peers = new HashSet<>(transport.peers());
+        peers.remove(transport.self());
+        return refusals.ofAll(peers);
+    }
+
     /** Returns the failure of a request that had no effect and has reached its deadline. */
     ConsensusException unanswered() {
         return replaced().orElseGet(this::unreachable);
@@ -212,6 +233,7 @@ final class Routes {
                 : leader.isEmpty()
                         ? "group '" + group + "' has no leader that this client can reach"
                         : "no answer before the deadline";
-        return new ConsensusException.NotLeader(reason, leader.map(this::nameOf));
+        return new ConsensusException.NotLeader(
+                reason + refusals.reason().map(text -> "; " + text).orElse(""), leader.map(this::nameOf));
     }
 }

@@ -9,11 +9,11 @@ import io.consenso.GroupPosition;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,10 +31,11 @@ final class Applier {
     private final Replica.Parts parts;
     private final Replication replication;
     private final ReplicatedState machine;
-    private final Sessions sessions = new Sessions();
+    private final Sessions sessions;
     private final Optional<Decisions> decisions;
     private final Optional<Execution> execution;
     private final Proposals proposals;
+    private final OwnReplies answers;
     private final OwnSession own;
     private final RemoteSessions remote;
     private final Runnable wake;
@@ -51,17 +52,16 @@ final class Applier {
 
     private boolean hasRejected;
 
-    /** What the proposals of this replica learn from the last entry, in order. */
-    private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
-
     /**
      * @param wake called when the loop lane has something to send
      */
-    Applier(Replica.Parts parts, Replication replication, LocalRequests requests, Runnable wake) {
+    Applier(Replica.Parts parts, Replication replication, LocalRequests requests, Sessions sessions, Runnable wake) {
         ReplicaOptions options = parts.options();
         this.parts = parts;
         this.replication = replication;
+        this.sessions = sessions;
         proposals = requests.proposals();
+        answers = new OwnReplies(proposals);
         own = requests.session();
         remote = requests.remote();
         this.wake = wake;
@@ -95,8 +95,13 @@ final class Applier {
         sessions.restore(header);
     }
 
-    /** Applies a COMMANDS entry. Entries must be applied in order. Call {@link #answer} after each one. */
-    void apply(Entry entry) throws MalformedFrameException {
+    /**
+     * Applies a COMMANDS entry, and completes the proposals of this replica in it. Entries must be applied in order.
+     *
+     * @param announce lets the status show the entry. Called before the first future completes, which is before the
+     *     end of the entry if its replies are large
+     */
+    void apply(Entry entry, Runnable announce) throws MalformedFrameException {
         EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
         if (batch.style() != replication.style()) {
             replication.requireSame(batch.style(), "entry " + entry.index());
@@ -110,26 +115,37 @@ final class Applier {
         // Primary order: an update is valid only for the state that it was computed on.
         boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;
         int ordinal = 0;
+        List<OpenSession> closing = new ArrayList<>();
         for (CommandBlock block : batch.blocks()) {
-            if (block.open().isPresent()) {
-                Sessions.Session session = sessions.open(block.open().get());
-                remote.opened(block.open().get(), session.id());
-                if (own.opened(block.open().get(), session.id())) {
-                    wake.run();
-                }
+            OpenSession request = block.open().orElse(null);
+            if (request != null && request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version)) {
+                closing.add(request);
+            } else if (request != null) {
+                open(request);
             } else if (isStale) {
                 skipStale(block);
             } else {
-                ordinal = applyBlock(entry.index(), ordinal, timeMillis, batch.seed(), block);
+                ordinal = applyBlock(entry.index(), ordinal, timeMillis, batch.seed(), block, announce);
             }
+        }
+        // Last, because the updates of a primary were computed on a state in which the sessions exist.
+        closing.forEach(request -> close(request, entry));
+        announce.run();
+        answers.deliver();
+    }
+
+    private void open(OpenSession request) {
+        Sessions.Session session = sessions.open(request);
+        remote.opened(request, session.id());
+        if (own.opened(request, session.id())) {
+            wake.run();
         }
     }
 
-    /** Completes the proposals of this replica that the last entry contained. */
-    void answer() {
-        for (Runnable next = answers.poll(); next != null; next = answers.poll()) {
-            next.run();
-        }
+    private void close(OpenSession request, Entry entry) {
+        Optional<Long> closed = sessions.close(request);
+        remote.closed(request, closed.orElse(0L));
+        closed.ifPresent(session -> expire(session, entry));
     }
 
     /** Skips an entry without commands. Only a witness receives such entries. */
@@ -145,11 +161,6 @@ final class Applier {
     /** Returns the last identity in the log up to the applied position. Any thread. */
     GroupIdentity identity() {
         return identity;
-    }
-
-    /** Returns the number of sessions at the applied position. Any thread. */
-    int sessionCount() {
-        return sessions.count();
     }
 
     private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
@@ -211,7 +222,8 @@ final class Applier {
         }
     }
 
-    private int applyBlock(long index, int firstOrdinal, long timeMillis, long seed, CommandBlock block)
+    private int applyBlock(
+            long index, int firstOrdinal, long timeMillis, long seed, CommandBlock block, Runnable announce)
             throws MalformedFrameException {
         Sessions.Session session = sessions.use(block.session()).orElse(null);
         boolean mine = block.session() == own.id();
@@ -220,9 +232,8 @@ final class Applier {
             return firstOrdinal;
         }
         session.forgetBelow(block.floor());
-        List<Reply> replies = new ArrayList<>();
+        BlockReplies replies = new BlockReplies(index, block, session, mine, announce);
         long sequence = block.first();
-        long firstAnswered = 0;
         int ordinal = firstOrdinal;
         boolean isPaired = replication.isPaired();
         for (LengthPrefixed reader = block.reader(); reader.hasNext(); sequence++, ordinal++) {
@@ -236,24 +247,64 @@ final class Applier {
                     ? Reply.rejection(companion)
                     : apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
             session.applied(sequence, reply);
-            if (replies.isEmpty()) {
-                firstAnswered = sequence;
-            }
+            changedAt = index;
             replies.add(reply);
         }
-        if (!replies.isEmpty()) {
-            changedAt = index;
+        replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
+        return ordinal;
+    }
+
+    /** Passes the replies of a block to its owner in parts of a limited size. Drops them if the owner is elsewhere. */
+    private final class BlockReplies {
+        private final long index;
+        private final CommandBlock block;
+        private final Sessions.Session session;
+        private final boolean mine;
+        private final Runnable announce;
+        private List<Reply> part = new ArrayList<>();
+        private long partBytes;
+        private boolean hasPassed;
+
+        BlockReplies(long index, CommandBlock block, Sessions.Session session, boolean mine, Runnable announce) {
+            this.index = index;
+            this.block = block;
+            this.session = session;
+            this.mine = mine;
+            this.announce = announce;
         }
-        boolean isGap = Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1;
-        remote.applied(index, block, session, replies, isGap);
-        if (mine) {
-            long first = firstAnswered;
-            answers.add(() -> proposals.answer(first, replies));
-            if (isGap) {
-                answers.add(() -> askAgain(block));
+
+        /** Adds the reply to the last command of the session. */
+        void add(Reply reply) {
+            part.add(reply);
+            partBytes += reply.heapBytes();
+            if (partBytes >= Reply.HELD_BYTES_MAX) {
+                pass(false);
             }
         }
-        return ordinal;
+
+        /** Passes the rest. After a gap, the owner must send its commands again. */
+        void finish(boolean isGap) {
+            if (!part.isEmpty() || !hasPassed) {
+                pass(isGap);
+            }
+            if (mine && isGap) {
+                answers.then(() -> askAgain(block));
+            }
+        }
+
+        private void pass(boolean isGap) {
+            remote.applied(index, block, session, part, isGap);
+            if (mine && !part.isEmpty()) {
+                answers.add(session.lastSequence() - part.size() + 1, part, partBytes);
+            }
+            part = new ArrayList<>();
+            partBytes = 0;
+            hasPassed = true;
+            if (answers.isFull()) {
+                announce.run();
+                answers.deliver();
+            }
+        }
     }
 
     private void askAgain(CommandBlock block) {

@@ -16,12 +16,15 @@ import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Surroundings;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +32,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -46,6 +50,8 @@ final class ApplyLane {
 
     private final Replica.Parts parts;
     private final ReplicatedState machine;
+    private final ReplyMemory replyMemory;
+    private final Sessions sessions;
     private final Applier applier;
     private final LogTail tail;
     private final LocalRequests requests;
@@ -74,12 +80,13 @@ final class ApplyLane {
     private volatile long busySinceNanos = Long.MAX_VALUE;
 
     private long timerAtNanos = Long.MAX_VALUE;
+    private boolean isReplyExpiryArmed;
     private volatile boolean isPaused;
     private volatile boolean closing;
     private volatile boolean stopped;
     private volatile boolean closed;
 
-    private record Granted(long atIndex, List<Reads.Read> queries) implements Comparable<Granted> {
+    private record Granted(long atIndex, Queue<Reads.Read> queries) implements Comparable<Granted> {
         @Override
         public int compareTo(Granted other) {
             return Long.compare(atIndex, other.atIndex);
@@ -129,7 +136,9 @@ final class ApplyLane {
             Events events) {
         this.parts = parts;
         machine = replication.state();
-        applier = new Applier(parts, replication, requests, events::wake);
+        replyMemory = new ReplyMemory(parts.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
+        sessions = new Sessions(replyMemory);
+        applier = new Applier(parts, replication, requests, sessions, events::wake);
         this.tail = tail;
         this.requests = requests;
         reads = requests.reads();
@@ -140,7 +149,10 @@ final class ApplyLane {
         this.events = events;
     }
 
-    /** Returns the position of the last applied entry. Any thread. */
+    /**
+     * Returns the position of the last applied entry. While large replies are delivered, the rest of that entry may be
+     * in progress; no query or snapshot runs before its end. Any thread.
+     */
     LogPosition applied() {
         return applied;
     }
@@ -157,7 +169,7 @@ final class ApplyLane {
 
     /** Returns the number of sessions at the applied position. Any thread. */
     int sessionCount() {
-        return applier.sessionCount();
+        return sessions.count();
     }
 
     /** Returns how long it took to apply each entry. Any thread. */
@@ -195,8 +207,9 @@ final class ApplyLane {
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
     void serve(long atIndex, List<Reads.Read> queries) {
+        Granted waiting = new Granted(atIndex, new ArrayDeque<>(queries));
         handOver(() -> {
-            granted.add(new Granted(atIndex, queries));
+            granted.add(waiting);
             serveGranted();
         });
     }
@@ -291,6 +304,22 @@ final class ApplyLane {
         });
     }
 
+    /** The log time of an idle group stands still, so a timer frees its stored replies for the other groups. */
+    private void armReplyExpiry() {
+        if (isReplyExpiryArmed || !replyMemory.isLarge()) {
+            return;
+        }
+        isReplyExpiryArmed = true;
+        long index = applied.index();
+        lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
+            isReplyExpiryArmed = false;
+            if (applied.index() == index) {
+                sessions.forgetReplies();
+            }
+            armReplyExpiry();
+        });
+    }
+
     /**
      * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done}.
      */
@@ -303,6 +332,7 @@ final class ApplyLane {
                 if (snapshot.meta().index() > applied.index()) {
                     restoreNow(store, snapshot);
                     applier.answerFromRestored();
+                    armReplyExpiry();
                 }
                 done.accept(snapshot.meta());
                 serveGranted();
@@ -335,6 +365,7 @@ final class ApplyLane {
         closing = true;
         lane.execute(() -> {
             stop();
+            replyMemory.close();
             closed = true;
             runAfterClose();
         });
@@ -402,6 +433,7 @@ final class ApplyLane {
             serveGranted();
             executeIfDue();
             captureIfDue();
+            armReplyExpiry();
         } catch (Throwable t) {
             fail(t);
             return;
@@ -422,12 +454,7 @@ final class ApplyLane {
         }
         if (entry.kind() == Entry.Kind.COMMANDS) {
             long start = host.nanoTime();
-            requests.batch(() -> {
-                applier.apply(entry);
-                // Before the replies, because their callbacks may read the status.
-                applied = position;
-                applier.answer();
-            });
+            requests.batch(() -> applier.apply(entry, () -> applied = position));
             latency.recordNanos(host.nanoTime() - start);
         }
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
@@ -462,8 +489,13 @@ final class ApplyLane {
             return;
         }
         while (!granted.isEmpty() && granted.peek().atIndex() <= applied.index()) {
-            List<Reads.Read> queries = granted.remove().queries();
-            requests.batch(() -> queries.forEach(this::answer));
+            Queue<Reads.Read> queries = granted.remove().queries();
+            requests.batch(() -> {
+                // A future keeps its answer in memory, so each leaves the queue before the next is answered.
+                for (Reads.Read read = queries.poll(); read != null; read = queries.poll()) {
+                    answer(read);
+                }
+            });
         }
     }
 
@@ -480,10 +512,10 @@ final class ApplyLane {
         try {
             reply = read.isBarrier() ? Bytes.EMPTY : machine.query(read.query());
         } catch (Throwable t) {
-            read.future().completeExceptionally(t);
+            Surroundings.isolate(() -> read.future().completeExceptionally(t));
             return;
         }
-        read.future().complete(reply);
+        Surroundings.isolate(() -> read.future().complete(reply));
     }
 
     private void refuse(Reads.Read read) {

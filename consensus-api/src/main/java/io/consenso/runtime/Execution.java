@@ -161,6 +161,12 @@ final class Execution {
             outcomes = requests.size() == 1
                     ? new Outcomes(List.of(Executed.unchanged(Reply.describe(e))), true)
                     : outcomes(requests.subList(0, 1));
+        } catch (OutOfMemoryError e) {
+            // The results of many requests may not fit the heap together. The state has not changed.
+            if (requests.size() == 1) {
+                throw e;
+            }
+            outcomes = outcomes(requests.subList(0, 1));
         }
         takenLast = outcomes.size();
         return outcomes;

@@ -15,7 +15,10 @@ enum Format {
     COMPRESSED_SNAPSHOTS(2, ReplicaOptions::compressSnapshots),
 
     /** The log and the snapshots contain the ids of the group and of its history. */
-    IDENTITY(3, options -> true);
+    IDENTITY(3, options -> true),
+
+    /** A request in the log closes a session. Below this version, all builds take it for a request to open one. */
+    CLOSED_SESSIONS(3, options -> true);
 
     /** The highest version of the library that this build supports. */
     static final int NEWEST = values()[values().length - 1].library;

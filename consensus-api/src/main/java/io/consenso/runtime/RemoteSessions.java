@@ -40,21 +40,45 @@ final class RemoteSessions {
 
     private record Opening(PeerId client, long requestId) {}
 
-    private record Owner(PeerId client, long nonceHigh) {}
+    /** The client that uses a session on this leader. */
+    private static final class Owner {
+        private final PeerId client;
+        private final long nonceHigh;
+
+        /** Whether the client raises its attempt if results are missing. Older builds expect repetitions unasked. */
+        private volatile boolean reportsLosses;
+
+        /** The highest attempt of the applied blocks. Apply lane only. */
+        private int attempt = -1;
+
+        /** The entry of the last results. Apply lane only. */
+        private long lastIndex;
+
+        Owner(PeerId client, long nonceHigh) {
+            this.client = client;
+            this.nonceHigh = nonceHigh;
+        }
+    }
 
     RemoteSessions(Replica.Parts parts) {
         this.parts = parts;
     }
 
-    /** Answers the request when the log has opened this session. A client has one session at a time. */
+    /** Answers the request when the log has opened or closed this session. A client has one session at a time. */
     void awaitOpening(PeerId client, long requestId, OpenSession request) {
         opening.values().removeIf(waiting -> waiting.client().equals(client));
-        owners.values().removeIf(owner -> owner.client().equals(client) && owner.nonceHigh() != request.getNonceHigh());
+        owners.values().removeIf(owner -> owner.client.equals(client) && owner.nonceHigh != request.getNonceHigh());
         opening.put(request.toByteString(), new Opening(client, requestId));
     }
 
+    /** Returns whether these commands come from the owner of their session, and notes how it asks for results. */
     boolean isOwner(PeerId client, ClientCommands commands) {
-        return new Owner(client, commands.getNonceHigh()).equals(owners.get(commands.getSession()));
+        Owner owner = owners.get(commands.getSession());
+        if (owner == null || !owner.client.equals(client) || owner.nonceHigh != commands.getNonceHigh()) {
+            return false;
+        }
+        owner.reportsLosses = commands.getReportsLosses();
+        return true;
     }
 
     void opened(OpenSession request, long session) {
@@ -71,10 +95,23 @@ final class RemoteSessions {
         }
     }
 
+    /** Confirms a request to close a session. Its owner gets no further frames. */
+    void closed(OpenSession request, long session) {
+        owners.remove(session);
+        Opening waiting = opening.remove(request.toByteString());
+        if (waiting != null) {
+            send(
+                    waiting.client(),
+                    ClientReply.newBuilder().setId(waiting.requestId()).setOpened(OpenedSession.getDefaultInstance()));
+        }
+    }
+
     /**
-     * Sends the results of a block to its owner. If the block repeats commands or has none, sends all stored replies.
+     * Sends the results of a block, or of a part of it, to its owner. If the block repeats commands or has none, the
+     * owner misses results. It gets all stored ones once for each attempt, because they may still be on their way.
      *
-     * @param fresh the replies to the commands that this block has applied; the session may not store them
+     * @param fresh the replies to the last commands of the session, which this block has applied; the session may not
+     *     store them
      * @param isGap whether the owner must send its commands again
      */
     void applied(long index, CommandBlock block, Sessions.Session session, List<Reply> fresh, boolean isGap) {
@@ -85,33 +122,50 @@ final class RemoteSessions {
         long next = session.lastSequence() + 1;
         int known = Math.max(fresh.size(), session.replyCount());
         boolean isNew = !fresh.isEmpty() && next - fresh.size() == block.first();
-        List<Reply> replies = isNew || known == fresh.size() ? fresh : session.replies();
+        boolean isFirst = index != owner.lastIndex || fresh.isEmpty();
+        boolean repeats = !isNew && (block.attempt() > owner.attempt || (!owner.reportsLosses && isFirst));
+        owner.attempt = Math.max(owner.attempt, block.attempt());
+        owner.lastIndex = index;
+        List<Reply> replies = repeats && known > fresh.size() ? session.replies() : fresh;
         ClientResults.Builder results = ClientResults.newBuilder()
                 .setSession(session.id())
                 .setIndex(index)
                 .setFirstSequence(next - replies.size())
                 .setStoredFrom(next - known);
-        addOrSend(owner.client(), replies, results);
         if (isGap) {
             results.setIncompleteAttempt(block.attempt());
         }
-        send(owner.client(), ClientReply.newBuilder().setResults(results));
+        if (fresh.isEmpty() && !repeats) {
+            results.setSentInAttempt(block.attempt());
+        }
+        sendResults(owner.client, replies, results);
     }
 
-    /** Adds the replies to the results. Sends those before a reply that does not fit into the same frame. */
-    private void addOrSend(PeerId client, List<Reply> replies, ClientResults.Builder results) {
-        long bytes = 0;
-        for (Reply reply : replies) {
-            int more = reply.bytes().length() + RESULT_OVERHEAD_BYTES;
-            if (bytes > 0 && bytes + more > parts.options().batchBytesMax()) {
-                send(client, ClientReply.newBuilder().setResults(results));
-                results.setFirstSequence(results.getFirstSequence() + results.getResultsCount())
-                        .clearResults();
-                bytes = 0;
+    /**
+     * Sends at least one frame, unless the queue of the client is full. Then the remaining replies are dropped, and the
+     * client asks for them later.
+     */
+    private void sendResults(PeerId client, List<Reply> replies, ClientResults.Builder results) {
+        int from = 0;
+        do {
+            int to = from;
+            long bytes = 0;
+            for (; to < replies.size(); to++) {
+                Bytes reply = replies.get(to).bytes();
+                long more = (fitsFrame(reply) ? reply.length() : 0) + RESULT_OVERHEAD_BYTES;
+                if (to > from && bytes + more > parts.options().batchBytesMax()) {
+                    break;
+                }
+                bytes += more;
             }
-            bytes += more;
-            results.addResults(result(reply));
-        }
+            if (!parts.transport().hasRoom(client, bytes + REPLY_OVERHEAD_BYTES)) {
+                return;
+            }
+            replies.subList(from, to).forEach(reply -> results.addResults(result(reply)));
+            send(client, ClientReply.newBuilder().setResults(results));
+            results.setFirstSequence(results.getFirstSequence() + to - from).clearResults();
+            from = to;
+        } while (from < replies.size());
     }
 
     private ClientResult.Builder result(Reply reply) {
@@ -130,7 +184,7 @@ final class RemoteSessions {
         if (!isLeader) {
             endAll();
         } else if (isRefusing && !wasRefusing) {
-            owners.values().forEach(owner -> askToReopen(owner.client()));
+            owners.values().forEach(owner -> askToReopen(owner.client));
         }
         wasRefusing = isRefusing;
     }
@@ -139,7 +193,7 @@ final class RemoteSessions {
     void end(long session) {
         Owner owner = owners.remove(session);
         if (owner != null) {
-            askToReopen(owner.client());
+            askToReopen(owner.client);
         }
     }
 
@@ -156,7 +210,7 @@ final class RemoteSessions {
 
     void disconnected(PeerId client) {
         opening.values().removeIf(waiting -> waiting.client().equals(client));
-        owners.values().removeIf(owner -> owner.client().equals(client));
+        owners.values().removeIf(owner -> owner.client.equals(client));
     }
 
     void send(PeerId client, ClientReply.Builder reply) {

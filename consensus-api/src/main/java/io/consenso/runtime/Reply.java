@@ -13,6 +13,11 @@ import java.util.concurrent.CompletableFuture;
  * @param isRejection whether the state machine threw an exception
  */
 record Reply(Bytes bytes, boolean isRejection) {
+    /** Replies are passed on as soon as they take this much memory. */
+    static final long HELD_BYTES_MAX = 1 << 20;
+
+    private static final int OVERHEAD_BYTES = 80;
+
     static Reply of(Bytes bytes) {
         return new Reply(bytes, false);
     }
@@ -31,6 +36,16 @@ record Reply(Bytes bytes, boolean isRejection) {
                 ? same
                 : new Rejected(thrown.getClass().getName() + ": " + thrown.getMessage());
         return Bytes.ofUtf8(String.valueOf(Rejected.by(unchecked).getMessage()));
+    }
+
+    /** Returns the approximate memory of this reply and its objects. */
+    long heapBytes() {
+        return (long) bytes.length() + OVERHEAD_BYTES;
+    }
+
+    /** Returns an equal reply with its own array. A slice would keep a whole entry or value in memory. */
+    Reply copy() {
+        return new Reply(bytes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(bytes.toArray()), isRejection);
     }
 
     void complete(CompletableFuture<Bytes> future) {

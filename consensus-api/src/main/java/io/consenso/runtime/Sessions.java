@@ -19,48 +19,72 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
  * The replicated session table, which makes retries safe (Ongaro, dissertation, section 6.3). For each session, it
- * contains the last applied sequence number and the replies that the owner may still need. The table depends only on
- * the log and is part of snapshots. Apply lane only.
+ * contains the last applied sequence number and the replies that the owner may still need. The table is part of
+ * snapshots. Apart from these replies, it depends only on the log. Apply lane only.
  *
  * <p>A session applies commands in the order of their sequence numbers. Commands may be skipped only if the owner no
  * longer waits for them. The owner reports this with the {@code floor} of each block. Any other missing command is a
  * gap, and the commands after a gap are not applied.
  *
- * <p>Replies are kept for a minute after the session's last command, and their total size is limited. A replica needs
- * them only for commands in log entries that a fetched snapshot has skipped. If a reply is no longer stored, the
- * outcome of the command is unknown. A session takes about 200 bytes in addition to its replies. If there are too many
- * sessions, those that were idle longest expire early, because their lifetimes may be arbitrarily long. All limits are
- * constants, because they must be equal on all replicas.
+ * <p>A session takes about 350 bytes. If there are too many, those that were idle longest expire early, because their
+ * lifetimes may be arbitrarily long. That limit is a constant, because it must be equal on all replicas.
+ *
+ * <p>Replies are kept for a minute after the session's last command, as far as {@link ReplyMemory} has room. They are
+ * needed if a reply to a remote client was lost, or if a fetched snapshot has skipped commands. Without the reply, the
+ * caller learns only that the command was applied. The state does not depend on them, so replicas may store different
+ * ones.
  */
 final class Sessions {
     static final int SESSIONS_MAX = 16_384;
-    static final long REPLY_BYTES_MAX = 16L << 20;
     static final long REPLY_MILLIS_MAX = 60_000;
-    private static final int REPLY_OVERHEAD_BYTES = 32;
 
+    /** After this time without a command, the owner of a session has probably received its replies. */
+    static final long LIVE_MILLIS = 10_000;
+
+    private static final Comparator<Session> BY_ID = Comparator.comparingLong(session -> session.id);
+    private static final Comparator<Session> BY_USE =
+            Comparator.<Session>comparingLong(session -> session.lastTimeMillis).thenComparing(BY_ID);
+
+    private final ReplyMemory memory;
     private final Map<Long, Session> byId = new TreeMap<>();
     private final Map<Nonce, Session> byNonce = new ConcurrentHashMap<>();
+    private final TreeSet<Session> byUse = new TreeSet<>(BY_USE);
+    private final TreeSet<Session> byExpiry =
+            new TreeSet<>(Comparator.comparingLong(Session::expiryMillis).thenComparing(BY_ID));
+
+    /** Includes all sessions that store replies. */
+    private final TreeSet<Session> holders = new TreeSet<>(BY_USE);
+
     private long next = 1;
     private long timeMillis;
-    private long nextChangeMillis = Long.MAX_VALUE;
-    private long replyBytes;
 
-    private record Nonce(long high, long low) {}
+    private record Nonce(long high, long low) {
+        static Nonce of(OpenSession request) {
+            return new Nonce(request.getNonceHigh(), request.getNonceLow());
+        }
+    }
 
-    /** A session of one replica. */
+    Sessions(ReplyMemory memory) {
+        this.memory = memory;
+    }
+
+    /** The session of one replica or remote client. */
     final class Session {
         private final long id;
         private final Nonce nonce;
         private final long ttlMillis;
         private long lastTimeMillis;
         private long lastSequence;
-        private final ArrayDeque<Reply> replies = new ArrayDeque<>();
+        private ArrayDeque<Reply> replies = new ArrayDeque<>(1);
+        private long replyBytes;
+        private boolean isHolder;
 
         private Session(long id, Nonce nonce, long ttlMillis) {
             this.id = id;
@@ -76,11 +100,6 @@ final class Sessions {
         private long expiryMillis() {
             long expiry = lastTimeMillis + ttlMillis;
             return expiry < lastTimeMillis ? Long.MAX_VALUE : expiry;
-        }
-
-        /** Returns when the session or its replies expire next. */
-        private long nextMillis() {
-            return replies.isEmpty() ? expiryMillis() : Math.min(expiryMillis(), lastTimeMillis + REPLY_MILLIS_MAX);
         }
 
         /** Returns the sequence number of the last applied command. */
@@ -115,10 +134,7 @@ final class Sessions {
                 forgetAll();
             }
             lastSequence = sequence;
-            add(reply);
-            while (replyBytes > REPLY_BYTES_MAX && !replies.isEmpty()) {
-                forgetFirst();
-            }
+            store(reply);
         }
 
         /** Returns the positions of the rejections among the replies, counted from 0. */
@@ -140,13 +156,49 @@ final class Sessions {
             }
         }
 
-        private void add(Reply reply) {
-            replies.add(reply);
-            replyBytes += reply.bytes().length() + REPLY_OVERHEAD_BYTES;
+        private void store(Reply reply) {
+            long bytes = reply.heapBytes();
+            while (!memory.tryAdd(bytes)) {
+                long limit = memory.limitFor(bytes);
+                if (bytes > limit) {
+                    // The stored replies must end with that of the last command.
+                    forgetAll();
+                    return;
+                }
+                displaced(bytes, limit).forgetFirst();
+            }
+            replies.add(reply.copy());
+            replyBytes += bytes;
+            if (!isHolder) {
+                isHolder = holders.add(this);
+            }
+        }
+
+        /** Returns the session that loses a reply. Other live sessions lose none to one that takes half of the limit. */
+        private Session displaced(long bytes, long limit) {
+            for (Iterator<Session> all = holders.iterator(); all.hasNext(); ) {
+                Session other = all.next();
+                if (other.replies.isEmpty()) {
+                    other.leaveHolders();
+                    all.remove();
+                } else if (other.id != id) {
+                    boolean isGreedy = !replies.isEmpty() && replyBytes + bytes > limit / 2;
+                    return isGreedy && timeMillis - other.lastTimeMillis < LIVE_MILLIS ? this : other;
+                }
+            }
+            return this;
+        }
+
+        /** An empty queue keeps the array of its largest size, so it is replaced. */
+        private void leaveHolders() {
+            isHolder = false;
+            replies = new ArrayDeque<>(1);
         }
 
         private void forgetFirst() {
-            replyBytes -= replies.remove().bytes().length() + REPLY_OVERHEAD_BYTES;
+            long bytes = replies.remove().heapBytes();
+            replyBytes -= bytes;
+            memory.remove(bytes);
         }
 
         private void forgetAll() {
@@ -162,44 +214,50 @@ final class Sessions {
      */
     long advanceTo(long stampedMillis, LongConsumer onExpired) {
         timeMillis = Math.max(timeMillis, stampedMillis);
-        if (timeMillis >= nextChangeMillis) {
-            nextChangeMillis = Long.MAX_VALUE;
-            Iterator<Session> iterator = byId.values().iterator();
-            while (iterator.hasNext()) {
-                Session session = iterator.next();
-                if (timeMillis >= session.nextMillis()) {
-                    session.forgetAll();
-                }
-                if (timeMillis >= session.expiryMillis()) {
-                    iterator.remove();
-                    byNonce.remove(session.nonce);
-                    onExpired.accept(session.id);
-                } else {
-                    nextChangeMillis = Math.min(nextChangeMillis, session.nextMillis());
-                }
-            }
+        while (!holders.isEmpty() && timeMillis - holders.first().lastTimeMillis >= REPLY_MILLIS_MAX) {
+            forgetReplies(holders.first());
         }
-        if (byId.size() > SESSIONS_MAX) {
-            expireLongestIdle(byId.size() - SESSIONS_MAX, onExpired);
+        if (!byExpiry.isEmpty() && timeMillis >= byExpiry.first().expiryMillis()) {
+            // The state machine sees this order, so it must never change.
+            List<Session> expired = byExpiry.stream()
+                    .takeWhile(session -> timeMillis >= session.expiryMillis())
+                    .sorted(BY_ID)
+                    .toList();
+            expired.forEach(session -> onExpired.accept(remove(session)));
         }
+        while (byId.size() > SESSIONS_MAX) {
+            onExpired.accept(remove(byUse.first()));
+        }
+        memory.trim();
         return timeMillis;
     }
 
-    /**
-     * Removes the sessions that were idle longest. If several were idle equally long, the oldest are removed first,
-     * because the sort is stable.
-     */
-    private void expireLongestIdle(int count, LongConsumer onExpired) {
-        List<Session> idlest = byId.values().stream()
-                .sorted(Comparator.comparingLong(session -> session.lastTimeMillis))
-                .limit(count)
-                .toList();
-        for (Session session : idlest) {
-            session.forgetAll();
-            byId.remove(session.id);
-            byNonce.remove(session.nonce);
-            onExpired.accept(session.id);
+    /** Removes the session with the nonce of this request. Returns its id if it existed. */
+    Optional<Long> close(OpenSession request) {
+        return Optional.ofNullable(byNonce.get(Nonce.of(request))).map(this::remove);
+    }
+
+    private long remove(Session session) {
+        forgetReplies(session);
+        byId.remove(session.id);
+        byNonce.remove(session.nonce);
+        byUse.remove(session);
+        byExpiry.remove(session);
+        return session.id;
+    }
+
+    /** Deletes the stored replies of all sessions. */
+    void forgetReplies() {
+        while (!holders.isEmpty()) {
+            forgetReplies(holders.first());
         }
+        memory.trim();
+    }
+
+    private void forgetReplies(Session session) {
+        session.forgetAll();
+        session.leaveHolders();
+        holders.remove(session);
     }
 
     /** Continues with ids that no earlier history has reached, unless it opened a session in each microsecond. */
@@ -219,12 +277,12 @@ final class Sessions {
 
     /** Opens a session. Returns the existing one if the same request was applied before. */
     Session open(OpenSession request) {
-        Nonce nonce = new Nonce(request.getNonceHigh(), request.getNonceLow());
+        Nonce nonce = Nonce.of(request);
         Session session = byNonce.get(nonce);
         if (session == null) {
             session = new Session(next++, nonce, Math.max(1, request.getTtlMillis()));
-            byId.put(session.id, session);
-            byNonce.put(nonce, session);
+            session.lastTimeMillis = timeMillis;
+            add(session);
         }
         return touch(session);
     }
@@ -239,9 +297,23 @@ final class Sessions {
         return Optional.ofNullable(byId.get(id));
     }
 
+    private void add(Session session) {
+        byId.put(session.id, session);
+        byNonce.put(session.nonce, session);
+        byUse.add(session);
+        byExpiry.add(session);
+    }
+
     private Session touch(Session session) {
-        session.lastTimeMillis = timeMillis;
-        nextChangeMillis = Math.min(nextChangeMillis, Math.min(session.expiryMillis(), timeMillis + REPLY_MILLIS_MAX));
+        if (session.lastTimeMillis != timeMillis) {
+            byUse.remove(session);
+            byExpiry.remove(session);
+            holders.remove(session);
+            session.lastTimeMillis = timeMillis;
+            byUse.add(session);
+            byExpiry.add(session);
+            session.isHolder = !session.replies.isEmpty() && holders.add(session);
+        }
         return session;
     }
 
@@ -263,25 +335,23 @@ final class Sessions {
     }
 
     void restore(SnapshotHeader header) {
+        forgetReplies();
         byId.clear();
         byNonce.clear();
-        replyBytes = 0;
+        byUse.clear();
+        byExpiry.clear();
         timeMillis = header.getTimeMillis();
         next = header.getNextSession();
-        nextChangeMillis = Long.MAX_VALUE;
         for (SessionState state : header.getSessionsList()) {
             Nonce nonce = new Nonce(state.getNonceHigh(), state.getNonceLow());
             Session session = new Session(state.getId(), nonce, state.getTtlMillis());
             session.lastTimeMillis = state.getLastTimeMillis();
             session.lastSequence = state.getLastSequence();
             Set<Integer> rejections = new HashSet<>(state.getRejectionsList());
-            for (ByteString reply : state.getRepliesList()) {
-                Bytes bytes = Bytes.wrap(reply.toByteArray());
-                session.add(new Reply(bytes, rejections.contains(session.replies.size())));
+            for (int i = 0; i < state.getRepliesCount(); i++) {
+                session.store(new Reply(Bytes.wrap(state.getReplies(i).toByteArray()), rejections.contains(i)));
             }
-            byId.put(session.id, session);
-            byNonce.put(nonce, session);
-            nextChangeMillis = Math.min(nextChangeMillis, session.nextMillis());
+            add(session);
         }
     }
 

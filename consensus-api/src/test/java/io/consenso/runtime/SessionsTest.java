@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.OpenSession;
+import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -13,7 +14,97 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the session table (Ongaro, dissertation, section 6.3). */
 final class SessionsTest {
-    private final Sessions sessions = new Sessions();
+    private static final Reply MEGABYTE = Reply.of(Bytes.wrap(new byte[1 << 20]));
+
+    private final Sessions sessions = newSessions();
+
+    private static Sessions newSessions() {
+        return sessionsIn(MemoryBudget.of(1L << 40));
+    }
+
+    private static Sessions sessionsIn(MemoryBudget budget) {
+        return new Sessions(new ReplyMemory(budget.open(MemoryBudget.Use.STORED_REPLIES)));
+    }
+
+    private static void addMegabytes(Sessions.Session session, int count) {
+        for (int i = 0; i < count; i++) {
+            session.applied(session.lastSequence() + 1, MEGABYTE);
+        }
+    }
+
+    @Test
+    void repliesOfIdleSessionsMakeRoomForThoseOfALiveOne() {
+        for (int i = 1; i <= 15; i++) {
+            sessions.advanceTo(i, expired -> {});
+            addMegabytes(sessions.open(request(i, 1_000_000)), 1);
+        }
+        sessions.advanceTo(15 + Sessions.LIVE_MILLIS, expired -> {});
+        Sessions.Session live = sessions.open(request(16, 1_000_000));
+        addMegabytes(live, 14);
+
+        assertThat(live.replyCount()).isEqualTo(14);
+        assertThat(sessions.find(14).orElseThrow().replyCount()).isZero();
+        assertThat(sessions.find(15).orElseThrow().replyCount()).isEqualTo(1);
+    }
+
+    @Test
+    void oneSessionDoesNotDisplaceOtherLiveOnes() {
+        Sessions.Session modest = sessions.open(request(1, 1000));
+        addMegabytes(modest, 1);
+        Sessions.Session greedy = sessions.open(request(2, 1000));
+        addMegabytes(greedy, 20);
+        assertThat(greedy.replyCount()).isEqualTo(14);
+
+        greedy.applied(21, Reply.of(Bytes.wrap(new byte[(int) ReplyMemory.BYTES_MAX])));
+        assertThat(greedy.replyCount()).isZero();
+        assertThat(modest.replyCount()).isEqualTo(1);
+    }
+
+    @Test
+    void allGroupsOfANodeShareItsBudget() {
+        MemoryBudget budget = MemoryBudget.of(100 << 20);
+        long stored = 0;
+        for (int group = 0; group < 10; group++) {
+            Sessions.Session session = sessionsIn(budget).open(request(1, 1000));
+            addMegabytes(session, 8);
+            stored += session.replyCount() * MEGABYTE.heapBytes();
+            session.applied(9, Reply.of(Bytes.ofLong(9)));
+            assertThat(session.replies()).endsWith(Reply.of(Bytes.ofLong(9)));
+        }
+        assertThat(stored).isBetween(1L, budget.bytesMax(MemoryBudget.Use.STORED_REPLIES) + MEGABYTE.heapBytes());
+    }
+
+    @Test
+    void aStoredReplyDoesNotKeepTheArrayOfItsEntry() {
+        byte[] entry = {1, 2, 3};
+        Sessions.Session session = sessions.open(request(1, 1000));
+        session.applied(1, Reply.of(Bytes.wrap(entry, 1, 1)));
+        entry[1] = 0;
+        assertThat(session.replies()).containsExactly(Reply.of(Bytes.of((byte) 2)));
+    }
+
+    /** Released builds call the state machine in this order. */
+    @Test
+    void sessionsThatExpireTogetherEndInTheOrderOfTheirIds() {
+        for (long ttlMillis : new long[] {30, 10, 50, 20}) {
+            sessions.open(request(ttlMillis, ttlMillis));
+        }
+        List<Long> expired = new ArrayList<>();
+        sessions.advanceTo(40, expired::add);
+        assertThat(expired).containsExactly(1L, 2L, 4L);
+    }
+
+    @Test
+    void aClosedSessionNeitherExpiresNorReturns() {
+        long id = sessions.open(request(1, 10)).id();
+        assertThat(sessions.close(request(2, 10))).isEmpty();
+        assertThat(sessions.close(request(1, 10))).contains(id);
+        List<Long> expired = new ArrayList<>();
+        sessions.advanceTo(100, expired::add);
+        assertThat(expired).isEmpty();
+        assertThat(sessions.count()).isZero();
+        assertThat(sessions.open(request(1, 10)).id()).isNotEqualTo(id);
+    }
 
     @Test
     void repeatedRequestOpensOneSession() {
@@ -72,7 +163,7 @@ final class SessionsTest {
         }
         sessions.advanceTo(2, expired -> {});
         sessions.use(first);
-        Sessions restored = new Sessions();
+        Sessions restored = newSessions();
         restored.restore(sessions.capture());
         for (Sessions table : List.of(sessions, restored)) {
             table.open(request(-1, Long.MAX_VALUE));
@@ -94,7 +185,7 @@ final class SessionsTest {
         for (int i = 0; i < replies.size(); i++) {
             session.applied(i + 1, replies.get(i));
         }
-        Sessions restored = new Sessions();
+        Sessions restored = newSessions();
         restored.open(request(9, 1));
         restored.restore(sessions.capture());
         assertThat(restored.capture()).isEqualTo(sessions.capture());
@@ -113,7 +204,7 @@ final class SessionsTest {
             first.applied(i, Reply.of(reply));
             second.applied(i, Reply.of(Bytes.ofLong(i)));
         }
-        assertThat(sessions.capture().getSerializedSize()).isLessThanOrEqualTo((int) Sessions.REPLY_BYTES_MAX);
+        assertThat(sessions.capture().getSerializedSize()).isLessThanOrEqualTo((int) ReplyMemory.BYTES_MAX);
         assertThat(first.replies()).hasSize(15);
         assertThat(first.lastSequence()).isEqualTo(40);
     }
@@ -130,13 +221,13 @@ final class SessionsTest {
     }
 
     /**
-     * The table must depend only on the log. A replica that started from a snapshot must remove the same replies and
+     * With enough memory, the table depends only on the log. A replica that started from a snapshot must remove the same replies and
      * sessions as one that did not.
      */
     @Test
     void restoredTableExpiresTheSameAsTheOriginal() {
         Random random = new Random(1);
-        Sessions restored = new Sessions();
+        Sessions restored = newSessions();
         long time = 0;
         for (int i = 0; i < 3_000; i++) {
             time += random.nextInt(20) == 0 ? random.nextInt(100_000) : random.nextInt(100);
@@ -152,7 +243,7 @@ final class SessionsTest {
                 assertThat(restored.capture().equals(sessions.capture()))
                         .as("step %s", i)
                         .isTrue();
-                restored = new Sessions();
+                restored = newSessions();
                 restored.restore(sessions.capture());
             }
         }

@@ -12,15 +12,16 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
  * A process that is not a member and has a remote client of each group. It reaches both sides of a partition, and has
- * faults of its own: links to replicas fail in one or both directions, and it is paused or restarted.
+ * faults of its own: links to replicas fail in one or both directions, it is paused or restarted, and it closes its
+ * clients and opens new ones.
  */
 final class RemoteClient {
     static final PeerId ID = PeerId.of("remote");
@@ -31,8 +32,9 @@ final class RemoteClient {
     private final SimulatedNode node;
     private final ClientOptions options;
     private final RandomGenerator random;
-    private final Map<String, Client> clients = new HashMap<>();
+    private final Map<String, Client> clients = new TreeMap<>();
     private final List<PeerId> cutFrom = new ArrayList<>();
+    private boolean isClosing;
     private long faults;
 
     RemoteClient(Simulation simulation, ReplicaOptions ofReplicas) {
@@ -78,14 +80,29 @@ final class RemoteClient {
             case 1 -> {
                 node.crash();
                 clients.clear();
+                isClosing = false;
                 node.restart();
             }
             case 2, 3, 4 -> replicas.forEach(this::mayCut);
+            case 5 -> node.run(() -> node.host().lane("closing").execute(this::closeClients));
             default -> {
                 return;
             }
         }
         faults++;
+    }
+
+    /** Closing takes time. Meanwhile the requests of that client fail, and the transport accepts no other one. */
+    private void closeClients() {
+        if (isClosing) {
+            return;
+        }
+        isClosing = true;
+        for (String group : List.copyOf(clients.keySet())) {
+            client(group).close();
+            clients.remove(group);
+        }
+        isClosing = false;
     }
 
     private void mayCut(PeerId replica) {

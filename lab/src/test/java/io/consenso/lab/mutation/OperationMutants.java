@@ -66,6 +66,34 @@ final class OperationMutants {
                                 "session = opened; unsent.addAll(sent.values()); sent.clear();")
                         .foundBy("RemoteClientTest#commandsWhoseRepliesAreLostWithTheLeaderAreAppliedOnceAndInOrder"),
                 new Mutant(
+                                "session-closed-before-the-version-rises",
+                                "A session is closed only if all members know that request.",
+                                "io/consenso/runtime/Applier.java",
+                                " && Format.CLOSED_SESSIONS.isPartOf(version)",
+                                "")
+                        .foundBy("RemoteCallTest#aSessionStaysWhileAMemberCouldNotCloseIt"),
+                new Mutant(
+                                "session-closed-within-an-entry",
+                                "A session is closed after the updates that were computed while it existed.",
+                                "io/consenso/runtime/Applier.java",
+                                "closing.add(request);",
+                                "close(request, entry);")
+                        .foundBy("ReplicaPrimaryTest#aSessionClosesAfterTheUpdatesInItsEntry"),
+                new Mutant(
+                                "replies-held-until-the-end-of-the-entry",
+                                "A replica holds a limited amount of replies.",
+                                "io/consenso/runtime/Applier.java",
+                                "if (partBytes >= Reply.HELD_BYTES_MAX) {",
+                                "if (partBytes < 0) {")
+                        .foundBy("ReplicaReplyTest#largeRepliesToARemoteClientLeaveDuringTheirEntry"),
+                new Mutant(
+                                "reply-before-the-status",
+                                "The status shows the entry of a command before its future completes.",
+                                "io/consenso/runtime/Applier.java",
+                                "if (answers.isFull()) { announce.run();",
+                                "if (answers.isFull()) {")
+                        .foundBy("ReplicaReplyTest#largeRepliesAreDeliveredDuringTheirEntryAndImplyTheirState"),
+                new Mutant(
                         "remote-query-answered-locally",
                         "A query of a remote client is linearizable.",
                         "io/consenso/runtime/ClientServer.java",

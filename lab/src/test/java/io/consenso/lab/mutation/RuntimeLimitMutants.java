@@ -56,9 +56,9 @@ final class RuntimeLimitMutants {
                 mutant(
                         "replies-without-a-bound",
                         "The replies that sessions store are limited in bytes.",
-                        "Sessions",
-                        "while (replyBytes > REPLY_BYTES_MAX && !replies.isEmpty()) {",
-                        "while (replyBytes < 0) {",
+                        "ReplyMemory",
+                        "after > BYTES_MAX || !account.tryAcquire(roundUp(after) - grantedBytes)",
+                        "!account.tryAcquire(roundUp(after) - grantedBytes)",
                         "ReplicaSnapshotTest#longRepliesDoNotFillSnapshots"),
                 mutant(
                         "failed-task-ignored",

@@ -288,8 +288,8 @@ final class RuntimeMutants {
                         "reply-given-to-the-wrong-command",
                         "Each command gets its own reply.",
                         "Applier",
-                        "firstAnswered = sequence;",
-                        "firstAnswered = block.first();"),
+                        "answers.add(session.lastSequence() - part.size() + 1,",
+                        "answers.add(block.first(),"),
                 mutant(
                         "reply-of-another-session-taken",
                         "A session gets only its own replies.",

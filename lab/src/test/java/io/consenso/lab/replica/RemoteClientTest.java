@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,14 +12,11 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.client.Admin;
-import io.consenso.client.Client;
-import io.consenso.client.ClientOptions;
 import io.consenso.client.MemberStatus;
 import io.consenso.runtime.Backup;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
-import io.consenso.testkit.simulation.SimulatedNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,44 +25,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests clients and administrators that are not members. */
-class RemoteClientTest extends ReplicaTest {
-    private static final PeerId REMOTE = PeerId.of("remote");
-
-    private ClientOptions limits = ClientOptions.defaults();
-    private @Nullable Client client;
-
-    RemoteClientTest() {
-        options.servesClients(true);
-    }
-
-    private <T> CompletableFuture<T> remotely(Function<Client, CompletableFuture<T>> call) {
-        SimulatedNode process = node(REMOTE);
-        if (client == null) {
-            process.start();
-            run(1);
-            process.run(() -> client = Client.open(process.transport(), GROUP, limits, process.host()));
-        }
-        return process.call(() -> call.apply(requireNonNull(client)));
-    }
-
-    private CompletableFuture<Bytes> submit(String command) {
-        return remotely(open -> open.propose(Bytes.ofUtf8(command)));
-    }
-
-    private long execute(String command) {
-        return cluster.await(submit(command), SOON).toLong();
-    }
-
-    private <T> T administer(Function<Admin, CompletableFuture<T>> call) {
-        return cluster.await(remotely(open -> call.apply(open.admin())), SOON);
-    }
-
+class RemoteClientTest extends RemoteTest {
     @Test
     void commandsWhoseRepliesAreLostWithTheLeaderAreAppliedOnceAndInOrder() {
         PeerId leader = start(3);
@@ -148,10 +111,13 @@ class RemoteClientTest extends ReplicaTest {
         deafen(REMOTE);
         var sent = submit("sent");
         run(10);
-        node(REMOTE).run(() -> requireNonNull(client).close());
+        var late = remotely(open -> {
+            open.close();
+            return open.propose(Bytes.EMPTY);
+        });
 
         assertThat(failureOf(sent)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
-        assertThat(failureOf(submit("late"))).isInstanceOf(ConsensusException.Halted.class);
+        assertThat(failureOf(late)).isInstanceOf(ConsensusException.Halted.class);
     }
 
     @Test

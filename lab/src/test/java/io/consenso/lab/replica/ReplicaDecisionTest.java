@@ -17,6 +17,7 @@ import io.consenso.testkit.machine.JournalMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.Seeds;
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +76,19 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
 
     private List<String> decided(PeerId peer) {
         return decided.computeIfAbsent(peer, key -> new ArrayList<>());
+    }
+
+    @Test
+    void aCheckedExceptionOfADecisionRejectsOneCommand() {
+        start(3, 1);
+        beforeDecision = command -> {
+            if (command.toUtf8().startsWith("poison")) {
+                Undeclared.raise(new EOFException("ends early"));
+            }
+        };
+        assertOnlyPoisonIsRejected(
+                "java.io.EOFException: ends early", reply -> assertThat(reply).contains("#"));
+        assertAllAgree();
     }
 
     @Test

@@ -10,7 +10,11 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trial.Seeds;
+import java.io.EOFException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -305,6 +309,61 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         assertThat(held.subList(4, 6)).allMatch(line -> line.startsWith("expired "));
         assertThat(timesExecuted("a0")).isEqualTo(1);
         assertThat(timesExecuted("a1")).isEqualTo(2);
+    }
+
+    @Test
+    void aSessionClosesAfterTheUpdatesInItsEntry() {
+        options.servesClients(true);
+        changesAtExpiry = true;
+        PeerId primary = start(3, 1);
+        SimulatedNode remote = node(PeerId.of("remote"));
+        remote.start();
+        run(1);
+        Client client = cluster.await(
+                remote.call(() -> {
+                    Client open = Client.open(remote.transport(), GROUP, ClientOptions.defaults(), remote.host());
+                    return open.propose(Bytes.ofUtf8("remote")).thenApply(reply -> open);
+                }),
+                SOON);
+        // While the primary is busy, the request to close and a command arrive for its next entry.
+        beforeExecution = request -> node(primary).takes(Duration.ofMillis(100));
+        var busy = send(primary, "busy");
+        run(10);
+        simulation.after(Duration.ZERO, () -> remote.run(client::close));
+        run(10);
+        var next = send(others(primary).get(0), "next");
+        await(busy);
+        await(next);
+
+        assertThat(assertAllAgree()).endsWith("next=" + primary, "expired 4");
+        assertThat(timesExecuted("next")).isEqualTo(1);
+    }
+
+    @Test
+    void aCheckedExceptionRejectsOneRequest() {
+        start(3, 1);
+        beforeExecution = request -> {
+            if (request.payload().toUtf8().startsWith("poison")) {
+                Undeclared.raise(new EOFException("ends early"));
+            }
+        };
+        assertOnlyPoisonIsRejected(
+                "java.io.EOFException: ends early", reply -> assertThat(reply).contains(" by "));
+        assertAllAgree();
+    }
+
+    @Test
+    void requestsWhoseResultsDoNotFitTheHeapTogetherAreExecutedAlone() {
+        atOnce = 10;
+        PeerId primary = start(3, 1);
+        beforeExecution = request -> {
+            if (request.ordinal() > 0) {
+                throw new OutOfMemoryError();
+            }
+        };
+        IntStream.range(0, 5).mapToObj(i -> send(primary, "r" + i)).toList().forEach(this::await);
+
+        assertThat(assertAllAgree()).hasSize(8);
     }
 
     @Test
