@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
  * each peer. It is one record, so that it is written in the same batch as log entries. Loop lane only.
  */
 final class StoredState {
+    private static final int DESCRIPTION_LENGTH_MAX = 4_000;
+
     private final String engineName;
     private final WriteCounts counts;
     private final boolean isRestored;
@@ -183,20 +186,22 @@ final class StoredState {
         return isOfWitness;
     }
 
+    /** Returns text that is safe to show, because the configuration may come from a peer or a backup. */
     static String describe(GroupConfig config) {
         String witnesses = config.getWitnessesCount() == 0 ? "" : " with the witnesses " + config.getWitnessesList();
         String formed = config.getVotersList() + witnesses + " (" + config.getSettings() + ")";
-        return Stream.concat(
+        String whole = Stream.concat(
                         Stream.of(formed),
                         config.getContinuationsList().stream().map(StoredState::describe))
                 .collect(Collectors.joining(", "));
+        return ForeignText.line(whole, DESCRIPTION_LENGTH_MAX);
     }
 
     /** Returns a description of each time that the group was restored, or continued with one replica. */
     List<String> continuations() {
         return group.stream()
                 .flatMap(config -> config.getContinuationsList().stream())
-                .map(StoredState::describe)
+                .map(continuation -> ForeignText.line(describe(continuation)))
                 .toList();
     }
 

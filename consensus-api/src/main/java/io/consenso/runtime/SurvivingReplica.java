@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.ForeignText;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.Membership.Change;
@@ -189,7 +190,7 @@ public final class SurvivingReplica {
         Membership founders = GroupSetup.foundersOf(config);
         if (!engine.settings(founders).equals(config.getSettings())) {
             throw new IllegalArgumentException(
-                    "the group uses " + config.getSettings() + ", not " + engine.settings(founders));
+                    "the group uses " + ForeignText.line(config.getSettings()) + ", not " + engine.settings(founders));
         }
         EngineFactory.Boot boot = new EngineFactory.Boot(
                 node.self(),
