@@ -64,6 +64,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         meters.gauge("applied.index", "The last applied entry", Status::appliedIndex);
         meters.gauge("snapshot.index", "The last entry of the newest snapshot", Status::snapshotIndex);
         meters.gauge("pending.requests", "Commands and queries without a reply", Status::pending);
+        meters.number("sessions", "The sessions of replicas and clients in the group", Replica::sessions);
         meters.gauge("unsynced.bytes", "Entries that wait for the disk", Status::unsyncedBytes);
         meters.counter("dropped.frames", "Frames that were invalid or found no room", Status::framesDropped);
         meters.timer("fsync", "Synced writes of the node", Status::fsync);
@@ -87,14 +88,15 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         }
 
         void flag(String name, String description, Predicate<Replica> value) {
-            added(Gauge.builder(PREFIX + name, replica, one -> value.test(one) ? 1 : 0)
-                    .description(description)
-                    .tags(tags)
-                    .register(registry));
+            number(name, description, one -> value.test(one) ? 1 : 0);
         }
 
         void gauge(String name, String description, ToLongFunction<Status> value) {
-            added(Gauge.builder(PREFIX + name, replica, one -> (double) value.applyAsLong(one.status()))
+            number(name, description, one -> value.applyAsLong(one.status()));
+        }
+
+        void number(String name, String description, ToLongFunction<Replica> value) {
+            added(Gauge.builder(PREFIX + name, replica, one -> (double) value.applyAsLong(one))
                     .description(description)
                     .tags(tags)
                     .register(registry));

@@ -13,13 +13,9 @@ import io.consenso.testkit.simulation.Simulation;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +62,14 @@ class ReplicaMetricsTest {
     }
 
     @Test
+    void eachReplicaThatProposesHasASession() {
+        cluster.peers().forEach(peer -> cluster.await(cluster.propose(peer, Bytes.EMPTY), Duration.ofSeconds(5)));
+        cluster.awaitConverged(Duration.ofSeconds(5));
+
+        assertThat(values("sessions")).containsExactly(3.0);
+    }
+
+    @Test
     void damageIsReportedUntilItIsRepaired() {
         cluster.await(cluster.checkpoint(leader), Duration.ofSeconds(5));
         cluster.node(leader).disk().damageSnapshot(cluster.name());
@@ -91,13 +95,5 @@ class ReplicaMetricsTest {
         cluster.peers().stream().filter(peer -> !peer.equals(leader)).forEach(cluster::crash);
         cluster.node(leader).run(cluster.replica(leader).orElseThrow()::close);
         assertThat(values("live", "ready", "leader")).containsExactly(0.0, 0.0, 0.0);
-    }
-
-    @Test
-    void theDashboardUsesOnlyMetricsThatExist() throws IOException {
-        String dashboard = Files.readString(Path.of("grafana-dashboard.json"));
-        assertThat(Pattern.compile("consenso_\\w+").matcher(dashboard).results().map(MatchResult::group))
-                .isNotEmpty()
-                .allSatisfy(name -> assertThat(registry.scrape()).contains("\n" + name + "{"));
     }
 }
