@@ -13,37 +13,41 @@ import java.util.stream.Stream;
 /**
  * What the other side of a TLS connection has proved.
  *
+ * @param chain its certificate and those of its issuers; empty if it has none
  * @param uris the URIs among the subject alternative names of its certificate
  */
-record Credentials(boolean hasCertificate, List<String> uris) {
+record Credentials(List<X509Certificate> chain, List<String> uris) {
     static final String MEMBER = "consenso:member:";
-    static final Credentials NONE = new Credentials(false, List.of());
+    static final Credentials NONE = new Credentials(List.of(), List.of());
 
     private static final String ADMIN = "consenso:admin";
     private static final Integer URI_NAME = 6;
 
-    static Credentials of(X509Certificate certificate) throws CertificateException {
+    static Credentials of(List<X509Certificate> chain) throws CertificateException {
         return new Credentials(
-                true,
-                Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                chain,
+                Stream.ofNullable(chain.get(0).getSubjectAlternativeNames())
                         .flatMap(Collection::stream)
                         .filter(name -> URI_NAME.equals(name.get(0)))
                         .map(name -> String.valueOf(name.get(1)))
                         .toList());
     }
 
+    boolean hasCertificate() {
+        return !chain.isEmpty();
+    }
+
     boolean isMember(String id) {
         return uris.contains(MEMBER + id);
     }
 
-    /** A member can change its groups anyway. */
     boolean mayAdminister() {
-        return uris.stream().anyMatch(uri -> uri.equals(ADMIN) || uri.startsWith(MEMBER));
+        return uris.contains(ADMIN);
     }
 
     /** Returns why the sender of this message is not who it claims to be. */
     Optional<String> refusal(Hello hello, TlsOptions options) {
-        if (!hasCertificate && !(hello.getClient() && options.acceptsAnonymousClients())) {
+        if (!hasCertificate() && !(hello.getClient() && options.acceptsAnonymousClients())) {
             return Optional.of(hello.getFrom() + " has no certificate from a trusted authority");
         }
         return hello.getClient() || isMember(hello.getFrom())

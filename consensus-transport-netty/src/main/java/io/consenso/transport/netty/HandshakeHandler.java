@@ -3,11 +3,13 @@
 package io.consenso.transport.netty;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.transport.netty.proto.Handshake;
 import io.consenso.transport.netty.proto.Hello;
 import io.consenso.transport.netty.proto.Verdict;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -81,7 +83,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             onAccepted(ctx, accepted);
         } else if (step.hasVerdict() && !step.getVerdict().getRefusal().isEmpty()) {
             endpoint.counters().refused();
-            warn(ctx, "the other side refused: " + step.getVerdict().getRefusal());
+            refuse(ctx, "the other side refused: " + step.getVerdict().getRefusal());
             ctx.close();
         } else {
             throw new MalformedFrameException("unexpected handshake message");
@@ -97,9 +99,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void onHello(ChannelHandlerContext ctx, Hello hello) {
-        Optional<String> unproved = endpoint.tls()
-                .flatMap(tls -> tls.credentials(ctx.channel())
-                        .refusal(hello, endpoint.options().tls().orElseThrow()));
+        Optional<String> unproved = endpoint.tls().flatMap(tls -> tls.refusal(ctx.channel(), hello, dialed != null));
         // A caller that is not who it claims to be must have no effect on the link to the real peer.
         Optional<Link> link = unproved.isPresent() ? Optional.empty() : rules.link(hello);
         if (dialed == null) {
@@ -110,7 +110,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             }
         }
         caller = link.map(Link::peer).orElse(null);
-        Optional<String> reason = unproved.or(() -> rules.refusalReason(hello, dialed));
+        Optional<String> reason = unproved.or(() -> rules.refusalReason(hello, dialed, ctx.channel()));
         Connection other = link.map(this::connectionToKeep).orElse(null);
         if (reason.isPresent() || other == null) {
             answer(ctx, hello, reason);
@@ -164,29 +164,26 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void answer(ChannelHandlerContext ctx, Hello hello, Optional<String> reason) {
-        Verdict verdict = Verdict.newBuilder().setRefusal(reason.orElse("")).build();
+        Verdict verdict = Verdict.newBuilder().setRefusal(ForeignText.line(reason.orElse(""))).build();
         var written = ctx.writeAndFlush(WireFormat.message(
                 ctx.alloc(), Handshake.newBuilder().setVerdict(verdict).build()));
         if (reason.isPresent()) {
             endpoint.counters().refused();
-            warn(ctx, "refused: " + reason.get());
+            refuse(ctx, "refused: " + reason.get());
             written.addListener(ChannelFutureListener.CLOSE);
         } else {
-            accepted = dialed != null ? dialed : incomingLink(ctx, hello);
+            accepted = dialed != null ? dialed : incomingLink(hello);
         }
     }
 
     /** Each connection of a client gets an id of its own, so clients cannot take the place of each other. */
-    private Link incomingLink(ChannelHandlerContext ctx, Hello hello) {
+    private Link incomingLink(Hello hello) {
         if (!hello.getClient()) {
             return endpoint.link(PeerId.of(hello.getFrom()));
         }
-        boolean mayAdminister = endpoint.tls()
-                .map(tls -> tls.credentials(ctx.channel()).mayAdminister())
-                .orElse(true);
         PeerId id = PeerId.of(
                 "client." + Long.toHexString(ThreadLocalRandom.current().nextLong()));
-        return new Link(id, mayAdminister ? Link.Kind.ADMINISTRATOR : Link.Kind.CLIENT, endpoint.receivers());
+        return new Link(id, Link.Kind.CLIENT, endpoint.receivers());
     }
 
     private void onAccepted(ChannelHandlerContext ctx, Link link) {
@@ -197,6 +194,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (link.kind() != Link.Kind.MEMBER) {
             endpoint.clients().put(link.peer(), link);
             link.attach(connection);
+            recordRights(ctx, link);
             return;
         }
         // Log before the connection is attached, so that the line is present as soon as the connection is in use.
@@ -207,11 +205,19 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                         "open " + link.peer(),
                         "connected to " + link.peer() + " at " + ctx.channel().remoteAddress());
         link.foundAt(dialer == null ? reportedAddress : dialer.onAccepted());
-        if (!link.attach(connection)) {
+        if (link.attach(connection)) {
+            recordRights(ctx, link);
+        } else {
             // At the same moment, another process with the same id has connected, or a preferred connection was made.
             // In the first case, the next attempt is refused with a reason.
             ctx.close();
         }
+    }
+
+    private void recordRights(ChannelHandlerContext ctx, Link link) {
+        Channel channel = ctx.channel();
+        endpoint.tls()
+                .ifPresent(tls -> tls.administrators().onConnect(link, channel, tls.credentials(channel), dialed != null));
     }
 
     private void sendHello(ChannelHandlerContext ctx, String peer) {
@@ -233,7 +239,12 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 giveUp(ctx, RateLimitedLog.reason(cause));
             } else if (!isOver) {
                 endpoint.counters().bad();
-                warn(ctx, ofTls.orElse(RateLimitedLog.reason(cause)));
+                String reason = ofTls.orElse(RateLimitedLog.reason(cause));
+                if (ofTls.isPresent() ? Tls.isRefusal(cause) : cause instanceof MalformedFrameException) {
+                    refuse(ctx, reason);
+                } else {
+                    warn(ctx, reason);
+                }
             }
         } finally {
             ctx.close();
@@ -258,6 +269,15 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             }
         }
         ctx.close();
+    }
+
+    /** Warns, and tells the receivers if this process has made the connection. */
+    private void refuse(ChannelHandlerContext ctx, String reason) {
+        String shown = ForeignText.line(reason);
+        warn(ctx, shown);
+        if (dialed != null) {
+            rules.onRefusal(dialed.peer(), shown);
+        }
     }
 
     /**

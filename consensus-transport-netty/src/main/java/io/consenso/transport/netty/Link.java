@@ -25,8 +25,7 @@ final class Link {
     /** What the other side is. */
     enum Kind {
         MEMBER,
-        CLIENT,
-        ADMINISTRATOR
+        CLIENT
     }
 
     Link(PeerId peer, Receivers receivers) {

@@ -15,6 +15,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -234,11 +235,17 @@ public final class NettyTransport implements Transport {
         return found;
     }
 
-    /** Returns false for a client whose certificate is not that of an administrator. */
+    /** With TLS, returns true only while the other side is connected with the valid certificate of an administrator. */
     @Override
     public boolean mayAdminister(PeerId client) {
-        Link link = link(client);
-        return link != null && link.kind() != Link.Kind.CLIENT;
+        return link(client) != null
+                && endpoint.tls().map(tls -> tls.administrators().contains(client)).orElse(true);
+    }
+
+    /** Returns when the certificate that new connections use expires, or one of its chain if that is earlier. */
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return endpoint.tls().flatMap(Tls::expiry);
     }
 
     private @Nullable Link link(PeerId peer) {
@@ -358,6 +365,7 @@ public final class NettyTransport implements Transport {
         endpoint.receivers().close();
         endpoint.log().close();
         lookups.shutdownNow();
+        endpoint.tls().ifPresent(Tls::close);
         boolean isCalledByReceiver = false;
         for (var loop : loops.group()) {
             isCalledByReceiver |= LoopThread.isIn(loop);

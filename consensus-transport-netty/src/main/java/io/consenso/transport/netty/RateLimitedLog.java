@@ -2,26 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
  * Logs at most one line per topic and minute. The next line on the topic then says how many lines were suppressed. New
- * topics are suppressed while there are too many. Thread-safe.
+ * topics are suppressed while there are too many. A message may contain text from an unknown peer. Thread-safe.
  */
 final class RateLimitedLog {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int TOPICS_MAX = 256;
     private static final int LINE_LENGTH_MAX = 500;
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\\u2028\\u2029\\u0085]");
 
     private final PeerId self;
     private final LongSupplier nanoClock;
@@ -82,25 +81,15 @@ final class RateLimitedLog {
 
     /** Returns the message of the exception, or its class name if it has no message. */
     static String reason(Throwable cause) {
-        String message = cause.getMessage();
-        return message == null ? cause.toString() : message;
+        return ForeignText.reason(cause);
     }
 
     private void log(Level level, String topic, String message) {
         int suppressed = begin(topic, nanoClock.getAsLong());
         if (suppressed >= 0) {
             String more = suppressed == 0 ? "" : " (" + suppressed + " similar lines suppressed)";
-            LOG.atLevel(level).log("{}: {}{}", self, oneLine(message), more);
+            LOG.atLevel(level).log("{}: {}{}", self, ForeignText.line(message, LINE_LENGTH_MAX), more);
         }
-    }
-
-    /**
-     * Removes control characters and limits the length. The message may contain text from an unknown peer, which must
-     * not be able to forge log lines or to fill the log.
-     */
-    private static String oneLine(String message) {
-        String shown = message.length() <= LINE_LENGTH_MAX ? message : message.substring(0, LINE_LENGTH_MAX) + "...";
-        return CONTROL.matcher(shown).replaceAll("?");
     }
 
     /**

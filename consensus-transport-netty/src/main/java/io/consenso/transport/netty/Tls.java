@@ -2,23 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.ForeignText;
+import io.consenso.spi.Surroundings;
+import io.consenso.transport.netty.proto.Hello;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** Adds TLS to connections, with the newest files that were usable. Thread-safe. */
 final class Tls {
@@ -27,39 +31,52 @@ final class Tls {
     private final NettyOptions options;
     private final TlsOptions paths;
     private final RateLimitedLog log;
+    private final HandshakeThreads handshakes;
+    private final Administrators administrators;
     private final AtomicBoolean isReloading = new AtomicBoolean();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile TlsFiles files;
-    private volatile SSLContext context;
+    private volatile TlsContext context;
 
     Tls(NettyOptions options, RateLimitedLog log) throws IOException {
-        this.options = options;
+        Surroundings ofCaller = Surroundings.capture();
+        this.options = options.tlsPassword()
+                .map(password -> options.toBuilder().tlsPassword(() -> ofCaller.call(password::get)).build())
+                .orElse(options);
         this.log = log;
         paths = options.tls().orElseThrow();
-        try {
-            files = TlsFiles.read(paths);
-            context = files.toContext(options);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(unusable(paths, e), e);
-        }
+        files = TlsFiles.read(paths);
+        context = files.toContext(this.options);
+        administrators = new Administrators(log);
+        handshakes = new HandshakeThreads(
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+                Surroundings.library().threads("consenso-tls-" + options.self()));
     }
 
-    private static String unusable(TlsOptions paths, Exception cause) {
-        return "cannot use TLS with "
-                + paths.identity().map(TlsOptions.Identity::certificate).orElse(paths.trusted()) + ": "
-                + describe(cause);
-    }
-
-    /** Reads the files again on another thread, because a disk may block. */
+    /**
+     * Reads the files again on another thread, because a disk may block. Also checks the certificates of the connected
+     * administrators, even while the disk blocks.
+     */
     void reload(Executor threads) {
-        if (!isReloading.get()) {
-            threads.execute(this::reloadNow);
+        runAlone(threads, isChecking, () -> administrators.check(context));
+        runAlone(threads, isReloading, this::reloadNow);
+    }
+
+    private static void runAlone(Executor threads, AtomicBoolean isRunning, Runnable task) {
+        if (!isRunning.get()) {
+            threads.execute(() -> {
+                if (isRunning.compareAndSet(false, true)) {
+                    try {
+                        task.run();
+                    } finally {
+                        isRunning.set(false);
+                    }
+                }
+            });
         }
     }
 
     private void reloadNow() {
-        if (!isReloading.compareAndSet(false, true)) {
-            return;
-        }
         try {
             TlsFiles now = TlsFiles.read(paths);
             if (!now.equals(files)) {
@@ -68,29 +85,56 @@ final class Tls {
                 log.reset("tls loaded");
                 log.info("tls loaded", "new connections use the changed TLS files");
             }
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            log.warn("tls", unusable(paths, e) + "; the previous files stay in use");
-        } finally {
-            isReloading.set(false);
+        } catch (IOException e) {
+            log.warn("tls", e.getMessage() + "; the previous files stay in use");
         }
     }
 
+    /** Returns when the own certificate that is in use, or one of its chain, expires. */
+    Optional<Instant> expiry() {
+        return context.expiry();
+    }
+
+    Administrators administrators() {
+        return administrators;
+    }
+
     void secure(Channel channel, boolean isDialed) {
-        SSLEngine engine = context.createSSLEngine();
-        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        SSLEngine engine = context.ssl().createSSLEngine();
         engine.setUseClientMode(isDialed);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setProtocols(new String[] {PROTOCOL});
         // Not "need": the handshake of this transport refuses a missing certificate with a clear reason.
-        engine.setWantClientAuth(true);
-        channel.pipeline().addFirst(new SslHandler(engine));
+        parameters.setWantClientAuth(true);
+        if (isDialed && !options.isClient()) {
+            parameters.setApplicationProtocols(new String[] {HandshakeThreads.OF_MEMBER});
+        }
+        engine.setSSLParameters(parameters);
+        handshakes.secure(channel, engine);
+    }
+
+    /**
+     * Returns why the sender of this message is not who it claims to be. Checks its certificate again, because the JDK
+     * does not when it resumes a session.
+     */
+    Optional<String> refusal(Channel channel, Hello hello, boolean isDialed) {
+        Credentials credentials = credentials(channel);
+        try {
+            if (credentials.hasCertificate()) {
+                context.check(credentials.chain(), isDialed);
+            }
+        } catch (CertificateException e) {
+            return Optional.of("the certificate of " + hello.getFrom() + " is refused: " + describe(e));
+        }
+        return credentials.refusal(hello, paths);
     }
 
     Credentials credentials(Channel channel) {
+        SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
         try {
-            return Credentials.of((X509Certificate) channel.pipeline()
-                    .get(SslHandler.class)
-                    .engine()
-                    .getSession()
-                    .getPeerCertificates()[0]);
+            return Credentials.of(Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList());
         } catch (SSLPeerUnverifiedException | CertificateException e) {
             return Credentials.NONE;
         }
@@ -102,7 +146,21 @@ final class Tls {
         return isTls ? Optional.of("TLS failed: " + describe(error)) : Optional.empty();
     }
 
-    private static String describe(Throwable error) {
+    /**
+     * Returns whether an error of TLS is about a certificate or about the lack of TLS. Others may pass, for example if
+     * the other side was too busy to finish the handshake. The JDK reports an alert of the other side only as text.
+     */
+    static boolean isRefusal(Throwable error) {
+        String message = String.valueOf(error.getMessage());
+        return error instanceof CertificateException
+                || error instanceof NotSslRecordException
+                || message.contains("certificate")
+                || message.contains("unknown_ca")
+                || (error.getCause() != null && isRefusal(error.getCause()));
+    }
+
+    /** Returns the first cause of an error. */
+    static String describe(Throwable error) {
         if (error.getCause() != null) {
             return describe(error.getCause());
         } else if (error instanceof NotSslRecordException) {
@@ -111,9 +169,12 @@ final class Tls {
             return "the certificate has expired (" + error.getMessage() + ")";
         } else if (error instanceof CertificateNotYetValidException) {
             return "the certificate is not valid yet (" + error.getMessage() + ")";
-        } else if (error instanceof FileSystemException) {
-            return "cannot read " + error.getMessage();
         }
-        return RateLimitedLog.reason(error);
+        return ForeignText.reason(error);
+    }
+
+    /** Ends the threads of the handshakes. */
+    void close() {
+        handshakes.close();
     }
 }

@@ -2,114 +2,111 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayInputStream;
+import io.consenso.ForeignText;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The contents of the PEM files at one time. The certificate and the key are empty for an anonymous client. */
-record TlsFiles(String trusted, String certificate, String key) {
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END");
-    private static final char[] NO_PASSWORD = {};
+/**
+ * The contents of all files for TLS at one time.
+ *
+ * @param own empty for an anonymous client
+ * @param passwords for each key store, the file with its password, if there is one
+ */
+record TlsFiles(TlsFile trusted, Optional<Own> own, Map<Path, TlsFile> passwords) {
+    static final String KEY = "tls.key";
+    static final String PASSWORD = "tls.password";
+
+    private static final String STORE = "tls.p12";
+
+    /** The files with the certificate and the key of this process. They may be the same. */
+    record Own(TlsFile certificate, TlsFile key) {
+        static Own read(TlsOptions.Identity paths) throws IOException {
+            boolean lacksKey = paths.key().endsWith(KEY) && Files.notExists(paths.key());
+            Path store = paths.key().resolveSibling(STORE);
+            if (lacksKey && Files.exists(store)) {
+                TlsFile both = TlsFile.read(store);
+                return new Own(both, both);
+            }
+            TlsFile certificate = TlsFile.read(paths.certificate());
+            boolean hasBoth = paths.key().equals(paths.certificate())
+                    || (lacksKey && certificate.text().contains("PRIVATE KEY-----"));
+            return new Own(certificate, hasBoth ? certificate : TlsFile.read(paths.key()));
+        }
+    }
 
     static TlsFiles read(TlsOptions options) throws IOException {
-        String trusted = Files.readString(options.trusted());
-        TlsOptions.Identity own = options.identity().orElse(null);
-        return own == null
-                ? new TlsFiles(trusted, "", "")
-                : new TlsFiles(trusted, Files.readString(own.certificate()), Files.readString(own.key()));
+        TlsFile trusted = TlsFile.read(options.trusted());
+        Optional<Own> own = options.identity().isPresent()
+                ? Optional.of(Own.read(options.identity().get()))
+                : Optional.empty();
+        List<TlsFile> all = Stream.concat(
+                        Stream.of(trusted), own.stream().flatMap(files -> Stream.of(files.certificate(), files.key())))
+                .toList();
+        Map<Path, TlsFile> passwords = new HashMap<>();
+        for (TlsFile file : all) {
+            Path password = file.path().resolveSibling(PASSWORD);
+            if (KeyMaterial.isStore(file) && Files.exists(password)) {
+                passwords.put(file.path(), TlsFile.read(password));
+            }
+        }
+        return new TlsFiles(trusted, own, passwords);
     }
 
     /**
      * Checks the files. The own certificate must be valid now, fit the key, and name this process if it is a member.
+     *
+     * @throws IOException with the file at fault and the cause
      */
-    SSLContext toContext(NettyOptions options) throws GeneralSecurityException, IOException {
-        KeyStore authorities = emptyStore();
-        for (X509Certificate authority : certificates(trusted)) {
-            authorities.setCertificateEntry("authority-" + authorities.size(), authority);
+    TlsContext toContext(NettyOptions options) throws IOException {
+        List<X509Certificate> authorities = parse(trusted, options).certificates();
+        Optional<OwnCertificate> identity =
+                own.isPresent() ? Optional.of(identity(own.get(), options)) : Optional.empty();
+        try {
+            return TlsContext.of(authorities, identity);
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw own.map(Own::certificate).orElse(trusted).unusable(ForeignText.reason(e), e);
         }
-        KeyStore own = emptyStore();
-        if (options.tls().flatMap(TlsOptions::identity).isPresent()) {
-            X509Certificate[] chain = certificates(certificate);
-            chain[0].checkValidity();
+    }
+
+    private OwnCertificate identity(Own files, NettyOptions options) throws IOException {
+        KeyMaterial certificates = parse(files.certificate(), options);
+        KeyMaterial key = files.key().equals(files.certificate()) ? certificates : parse(files.key(), options);
+        OwnCertificate identity = OwnCertificate.of(certificates, key);
+        try {
+            identity.chain().get(0).checkValidity();
             if (!options.isClient()
-                    && !Credentials.of(chain[0]).isMember(options.self().value())) {
+                    && !Credentials.of(identity.chain()).isMember(options.self().value())) {
                 throw new CertificateException("the certificate lacks the URI " + Credentials.MEMBER + options.self());
             }
-            own.setKeyEntry("own", keyFor(chain[0]), NO_PASSWORD, chain);
+        } catch (CertificateException | RuntimeException e) {
+            throw files.certificate().unusable(Tls.describe(e), e);
         }
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(own, NO_PASSWORD);
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
-        SSLContext context = SSLContext.getInstance(Tls.PROTOCOL);
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return context;
+        return identity;
     }
 
-    /** The store stays in memory. PKCS #12 would spend time on encrypting the key. */
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        return store;
+    private KeyMaterial parse(TlsFile file, NettyOptions options) throws IOException {
+        return KeyMaterial.of(file, () -> password(file, options.tlsPassword()));
     }
 
-    private static X509Certificate[] certificates(String pem) throws CertificateException {
-        X509Certificate[] found =
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)))
-                        .stream()
-                        .map(X509Certificate.class::cast)
-                        .toArray(X509Certificate[]::new);
-        if (found.length == 0) {
-            throw new CertificateException("a file contains no certificate");
+    private char[] password(TlsFile store, Optional<Supplier<char[]>> given) throws IOException {
+        if (given.isPresent()) {
+            try {
+                return given.get().get().clone();
+            } catch (Exception e) {
+                throw store.unusable("the supplier of its password has failed: " + ForeignText.reason(e), e);
+            }
         }
-        return found;
-    }
-
-    private PrivateKey keyFor(X509Certificate own) throws GeneralSecurityException {
-        Matcher pem = KEY.matcher(key);
-        if (!pem.find()) {
-            throw new GeneralSecurityException(
-                    "the key is not unencrypted PKCS #8; convert it with: openssl pkcs8 -topk8 -nocrypt");
-        }
-        String algorithm = own.getPublicKey().getAlgorithm();
-        PrivateKey parsed = KeyFactory.getInstance(algorithm)
-                .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1))));
-        // Certificate and key are not replaced at the same moment.
-        Signature probe = Signature.getInstance(
-                Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA").getOrDefault(algorithm, algorithm));
-        probe.initSign(parsed);
-        probe.update((byte) 1);
-        byte[] signed = probe.sign();
-        probe.initVerify(own.getPublicKey());
-        probe.update((byte) 1);
-        if (!probe.verify(signed)) {
-            throw new GeneralSecurityException("the key does not belong to the certificate");
-        }
-        return parsed;
-    }
-
-    /** Does not show the key. */
-    @Override
-    public String toString() {
-        return "TlsFiles";
+        TlsFile file = passwords.get(store.path());
+        return (file == null ? "" : file.text().lines().findFirst().orElse("")).toCharArray();
     }
 }

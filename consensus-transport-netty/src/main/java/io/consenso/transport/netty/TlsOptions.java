@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The PEM files for TLS 1.3. The transport reads them again each second. Changes apply to new connections.
+ * The files for TLS 1.3. The transport reads them again each second. Changes apply to new connections.
+ *
+ * <p>Each file is PEM, DER, PKCS #12 or JKS, whatever its name is. The password of a key store is that of {@link
+ * NettyOptions.Builder#tlsPassword}, or the first line of the file {@code tls.password} beside the store.
  *
  * <p>A URI among the subject alternative names of a certificate says what its owner may do: {@code consenso:member:ID}
  * for the member with this id, {@code consenso:admin} for an administrator. Any other certificate is that of a client.
@@ -20,8 +23,8 @@ public record TlsOptions(Path trusted, Optional<Identity> identity, boolean acce
     /**
      * The files that prove who a process is.
      *
-     * @param certificate its certificate, followed by intermediate ones
-     * @param key its private key, as unencrypted PKCS #8
+     * @param certificate its certificate and intermediate ones, in any order
+     * @param key its private key, in a key store or as unencrypted PKCS #1, SEC 1 or PKCS #8; may be the same file
      */
     public record Identity(Path certificate, Path key) {}
 
@@ -30,9 +33,12 @@ public record TlsOptions(Path trusted, Optional<Identity> identity, boolean acce
         return new TlsOptions(trusted, Optional.of(new Identity(certificate, key)), false);
     }
 
-    /** Returns options for mutual TLS with the files {@code ca.crt}, {@code tls.crt} and {@code tls.key}. */
+    /**
+     * Returns options for mutual TLS with the files {@code ca.crt}, {@code tls.crt} and {@code tls.key}. While there is
+     * no {@code tls.key}, certificate and key are both in {@code tls.p12} or, without that file, in {@code tls.crt}.
+     */
     public static TlsOptions in(Path directory) {
-        return mutual(directory.resolve("ca.crt"), directory.resolve("tls.crt"), directory.resolve("tls.key"));
+        return mutual(directory.resolve("ca.crt"), directory.resolve("tls.crt"), directory.resolve(TlsFiles.KEY));
     }
 
     /** Returns options for a client without a certificate. */

@@ -184,7 +184,7 @@ class HandshakeTest {
             assertThat(client.nextHandshake().getVerdict().getRefusal()).contains("not among the peers");
             client.awaitClosed();
         }
-        assertThat(log.warnings("b")).singleElement().asString().contains("not a?name is not among the peers");
+        assertThat(log.warnings("b")).singleElement().asString().contains("not a\\nname is not among the peers");
     }
 
     @Test

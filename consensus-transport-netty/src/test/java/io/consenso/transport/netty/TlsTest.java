@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import static io.consenso.transport.netty.TlsSamples.authority;
+import static io.consenso.transport.netty.TlsSamples.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,8 +16,8 @@ import io.consenso.transport.netty.proto.Hello;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -24,6 +26,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,17 +58,6 @@ class TlsTest {
     void close() {
         cluster.close();
         log.close();
-    }
-
-    private static X509Bundle authority(String name) throws Exception {
-        return new CertificateBuilder()
-                .subject("CN=" + name)
-                .setIsCertificateAuthority(true)
-                .buildSelfSigned();
-    }
-
-    private static CertificateBuilder certificate(String uri) throws Exception {
-        return new CertificateBuilder().subject("CN=test").addSanUriName("consenso:" + uri);
     }
 
     private TlsOptions write(String name, X509Bundle own) throws IOException {
@@ -136,24 +129,96 @@ class TlsTest {
         assertThatThrownBy(() -> start(A, ofC)).hasMessageContaining("lacks the URI consenso:member:a");
 
         start(B);
-        var context = TlsFiles.read(ofC)
-                .toContext(NettyOptions.builder(C, cluster.addresses).tls(ofC).build());
-        Hello hello = new HandshakeRules(
-                        Endpoint.of(NettyOptions.builder(A, cluster.addresses).build()))
-                .hello("b");
+        Hello ofA = hello(NettyOptions.builder(A, cluster.addresses), B);
+
+        assertThat(refusal(context(ofC), B, ofA))
+                .isEqualTo("the certificate of a lacks the URI consenso:member:a; it has [consenso:member:c]");
+    }
+
+    private NettyOptions.Builder ofClient() {
+        return NettyOptions.client(List.of(cluster.get(A).address()));
+    }
+
+    private SSLContext context(TlsOptions files) throws IOException {
+        return TlsFiles.read(files)
+                .toContext(NettyOptions.client(List.of("127.0.0.1:1")).tls(files).build())
+                .ssl();
+    }
+
+    private static Hello hello(NettyOptions.Builder from, PeerId to) throws IOException {
+        return new HandshakeRules(Endpoint.of(from.build())).hello(to.value());
+    }
+
+    /** Sends Hello and returns the verdict. A socket of the JDK resumes the last session of its context. */
+    private String refusal(SSLContext context, PeerId to, Hello hello) throws IOException {
         ByteBuf bytes = Unpooled.wrappedBuffer(
                 WireFormat.magic(),
                 WireFormat.message(
                         ByteBufAllocator.DEFAULT,
                         Handshake.newBuilder().setHello(hello).build()));
         try (Socket socket = context.getSocketFactory()
-                .createSocket(
-                        cluster.address(B).getAddress(), cluster.address(B).getPort())) {
+                .createSocket(cluster.address(to).getAddress(), cluster.address(to).getPort())) {
+            socket.setSoTimeout(20_000);
             bytes.readBytes(socket.getOutputStream(), bytes.readableBytes());
-            awaitWarning("b", "the certificate of a lacks the URI consenso:member:a; it has [consenso:member:c]");
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            assertThat(in.readInt()).isEqualTo(WireFormat.MAGIC);
+            assertThat(read(in).hasHello()).isTrue();
+            return read(in).getVerdict().getRefusal();
         } finally {
             bytes.release();
         }
+    }
+
+    private static Handshake read(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        in.skipNBytes(Integer.BYTES);
+        return Handshake.parseFrom(in.readNBytes(length));
+    }
+
+    @Test
+    @Tag("process")
+    void anExpiredCertificateNeitherResumesASessionNorAdministers() throws Exception {
+        NettyTransport member = start(A);
+        Instant end = Instant.now().plusSeconds(6);
+        start(B, write("b", certificate("member:b", "admin").notAfter(end).buildIssuedBy(authority)));
+        SSLContext admin = context(write("admin", certificate("admin").notAfter(end).buildIssuedBy(authority)));
+        Hello hello = hello(ofClient(), A);
+        assertThat(refusal(admin, A, hello)).isEmpty();
+        Await.sure("b may administer", () -> member.mayAdminister(B));
+
+        Await.sure("expired", () -> Instant.now().isAfter(end));
+
+        assertThat(refusal(admin, A, hello)).contains("the certificate has expired");
+        Await.sure("b may not administer", () -> !member.mayAdminister(B));
+        assertExchange(A, B);
+    }
+
+    @Test
+    void anAdministratorIsDisconnectedWhenItsAuthorityIsRemoved() throws Exception {
+        X509Bundle former = authority("former");
+        TlsOptions files = issue("a", "member:a");
+        Files.writeString(files.trusted(), authority.getCertificatePEM() + former.getCertificatePEM());
+        NettyTransport member = start(A, files);
+        PeerId first = PeerId.of("address.1");
+
+        try (NettyTransport admin = client(write("admin", certificate("admin").buildIssuedBy(former)))) {
+            Await.sure("connected", () -> admin.isConnected(first));
+            Files.writeString(files.trusted(), authority.getCertificatePEM());
+
+            awaitWarning(member.self().value(), "may no longer administer");
+            Await.sure("disconnected", () -> !admin.isConnected(first));
+        }
+    }
+
+    @Test
+    void aMemberAdministersOnlyWithTheUriOfAnAdministrator() throws Exception {
+        NettyTransport member = start(A);
+        start(B);
+        start(C, write("c", certificate("member:c", "admin").buildIssuedBy(authority)));
+        cluster.awaitConnected();
+
+        Await.sure("c may administer", () -> member.mayAdminister(C));
+        assertThat(member.mayAdminister(B)).isFalse();
     }
 
     @Test
@@ -161,7 +226,7 @@ class TlsTest {
         start(A);
         Path other = Files.writeString(directory.resolve("key"), authority.getPrivateKeyPEM());
         Files.move(other, directory.resolve("a/tls.key"), StandardCopyOption.ATOMIC_MOVE);
-        awaitWarning("a", "the key does not belong to the certificate; the previous files stay in use");
+        awaitWarning("a", "tls.key: the key does not belong to the certificate");
 
         start(B);
         assertExchange(A, B);
@@ -178,19 +243,18 @@ class TlsTest {
     }
 
     private NettyTransport client(TlsOptions tls) throws IOException {
-        return NettyTransport.bind(
-                NettyOptions.client(List.of(cluster.get(A).address())).tls(tls).build());
+        return NettyTransport.bind(ofClient().tls(tls).build());
     }
 
     @ParameterizedTest
-    @CsvSource({"admin, true", "application, false", "anonymous, false"})
+    @CsvSource({"admin, true", "member:z, false", "application, false", "anonymous, false"})
     void aClientReachesOnlyTheReceiverForClients(String kind, boolean mayAdminister) throws Exception {
         NettyTransport member = start(A, issue("a", "member:a").withAnonymousClients());
         Recorder ofMembers = new Recorder();
         List<Boolean> rights = new CopyOnWriteArrayList<>();
         member.subscribe("g", ofMembers);
         member.subscribe(REQUESTS, (from, frame) -> rights.add(member.mayAdminister(from)));
-        TlsOptions own = issue(kind, kind);
+        TlsOptions own = issue("client", kind);
         PeerId first = PeerId.of("address.1");
 
         try (NettyTransport client = client(kind.equals("anonymous") ? TlsOptions.anonymous(own.trusted()) : own)) {
@@ -202,6 +266,30 @@ class TlsTest {
 
         assertThat(rights).containsExactly(mayAdminister);
         assertThat(ofMembers.frames).isEmpty();
+    }
+
+    @Test
+    void aClientLearnsThatItDoesNotTrustTheMember() throws Exception {
+        start(A);
+        Path other = Files.writeString(directory.resolve("other"), authority("theirs").getCertificatePEM());
+        List<String> refusals = new CopyOnWriteArrayList<>();
+
+        try (NettyTransport client = client(TlsOptions.anonymous(other))) {
+            client.subscribe(Transport.TO_CLIENT + "g", new Transport.Receiver() {
+                @Override
+                public void onFrame(PeerId from, Bytes frame) {}
+
+                @Override
+                public void onRefusal(PeerId peer, String reason, boolean isLasting) {
+                    refusals.add(reason);
+                }
+            });
+            Await.sure("refused", () -> !refusals.isEmpty());
+        }
+
+        assertThat(refusals.get(0)).contains("unable to find valid certification path");
+        assertThat(Tls.isRefusal(new SSLException("Received close_notify during handshake")))
+                .isFalse();
     }
 
     @Test
