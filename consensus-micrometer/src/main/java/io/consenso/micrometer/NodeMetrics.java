@@ -40,10 +40,11 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
                 .description("Connected remote clients")
                 .tags(tags)
                 .register(registry));
-        meters.add(FunctionCounter.builder("consenso.transport.dropped.frames", node, one -> (double) one.framesDropped())
-                .description("Frames that the transport could not send or deliver")
-                .tags(tags)
-                .register(registry));
+        meters.add(
+                FunctionCounter.builder("consenso.transport.dropped.frames", node, one -> (double) one.framesDropped())
+                        .description("Frames that the transport could not send or deliver")
+                        .tags(tags)
+                        .register(registry));
         if (node.certificateExpiry().isPresent()) {
             meters.add(Gauge.builder("consenso.certificate.expiry.seconds", node, NodeMetrics::expirySeconds)
                     .description("When the certificate in use expires, in seconds since 1970")

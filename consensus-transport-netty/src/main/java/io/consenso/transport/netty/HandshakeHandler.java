@@ -164,7 +164,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void answer(ChannelHandlerContext ctx, Hello hello, Optional<String> reason) {
-        Verdict verdict = Verdict.newBuilder().setRefusal(ForeignText.line(reason.orElse(""))).build();
+        Verdict verdict = Verdict.newBuilder()
+                .setRefusal(ForeignText.line(reason.orElse("")))
+                .build();
         var written = ctx.writeAndFlush(WireFormat.message(
                 ctx.alloc(), Handshake.newBuilder().setVerdict(verdict).build()));
         if (reason.isPresent()) {
@@ -217,7 +219,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void recordRights(ChannelHandlerContext ctx, Link link) {
         Channel channel = ctx.channel();
         endpoint.tls()
-                .ifPresent(tls -> tls.administrators().onConnect(link, channel, tls.credentials(channel), dialed != null));
+                .ifPresent(
+                        tls -> tls.administrators().onConnect(link, channel, tls.credentials(channel), dialed != null));
     }
 
     private void sendHello(ChannelHandlerContext ctx, String peer) {

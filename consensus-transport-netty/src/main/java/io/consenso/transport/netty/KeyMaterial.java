@@ -74,7 +74,8 @@ final class KeyMaterial {
 
     private static String start(TlsFile file) {
         Bytes content = file.content();
-        return HexFormat.of().formatHex(content.slice(0, Math.min(content.length(), 16)).toArray());
+        return HexFormat.of()
+                .formatHex(content.slice(0, Math.min(content.length(), 16)).toArray());
     }
 
     private void parse(Password password) throws IOException, GeneralSecurityException {

@@ -239,7 +239,9 @@ public final class NettyTransport implements Transport {
     @Override
     public boolean mayAdminister(PeerId client) {
         return link(client) != null
-                && endpoint.tls().map(tls -> tls.administrators().contains(client)).orElse(true);
+                && endpoint.tls()
+                        .map(tls -> tls.administrators().contains(client))
+                        .orElse(true);
     }
 
     /** Returns when the certificate that new connections use expires, or one of its chain if that is earlier. */

@@ -41,7 +41,9 @@ final class Tls {
     Tls(NettyOptions options, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
         this.options = options.tlsPassword()
-                .map(password -> options.toBuilder().tlsPassword(() -> ofCaller.call(password::get)).build())
+                .map(password -> options.toBuilder()
+                        .tlsPassword(() -> ofCaller.call(password::get))
+                        .build())
                 .orElse(options);
         this.log = log;
         paths = options.tls().orElseThrow();

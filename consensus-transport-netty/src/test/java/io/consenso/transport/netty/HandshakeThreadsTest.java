@@ -49,7 +49,8 @@ class HandshakeThreadsTest {
         NettyOptions member = TlsSamples.ofMember(tls).build();
         context = TlsFiles.read(tls).toContext(member).ssl();
         ofMember = firstMessage(member);
-        ofClient = firstMessage(NettyOptions.client(List.of("127.0.0.1:1")).tls(tls).build());
+        ofClient = firstMessage(
+                NettyOptions.client(List.of("127.0.0.1:1")).tls(tls).build());
     }
 
     private Thread newThread(Runnable worker) {

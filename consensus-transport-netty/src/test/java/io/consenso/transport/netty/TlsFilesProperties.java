@@ -76,7 +76,8 @@ class TlsFilesProperties {
             assertContextOrClearError(1, HexFormat.of().parseHex(hex));
             assertContextOrClearError(2, HexFormat.of().parseHex(hex));
         }
-        assertContextOrClearError(0, "-----BEGIN ".repeat(TlsFile.BYTES_MAX / 11).getBytes(ISO_8859_1));
+        assertContextOrClearError(
+                0, "-----BEGIN ".repeat(TlsFile.BYTES_MAX / 11).getBytes(ISO_8859_1));
     }
 
     private static void assertContextOrClearError(int replaced, byte[] content) {

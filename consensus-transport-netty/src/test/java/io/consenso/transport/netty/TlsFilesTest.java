@@ -118,7 +118,9 @@ class TlsFilesTest {
         List<X509Bundle> all = List.of(leaf, issuer, authority, own);
         StringBuilder text = new StringBuilder(leaf.getPrivateKeyPEM());
         for (int i = 0; i < order.length(); i++) {
-            text.append(pem("CERTIFICATE", all.get(order.charAt(i) - '0').getCertificate().getEncoded()));
+            text.append(pem(
+                    "CERTIFICATE",
+                    all.get(order.charAt(i) - '0').getCertificate().getEncoded()));
         }
         KeyMaterial material = KeyMaterial.of(TlsFile.read(write("all", text.toString())), () -> new char[0]);
 
@@ -201,7 +203,12 @@ class TlsFilesTest {
     void anErrorNamesWhatIsWrongWithTheKey() throws Exception {
         write("tls.key", authority.getPrivateKeyPEM());
         assertRefused("tls.key", "the key does not belong to the certificate in " + directory.resolve("tls.crt"));
-        write("tls.key", certificate().algorithm(CertificateBuilder.Algorithm.ed25519).buildIssuedBy(authority).getPrivateKeyPEM());
+        write(
+                "tls.key",
+                certificate()
+                        .algorithm(CertificateBuilder.Algorithm.ed25519)
+                        .buildIssuedBy(authority)
+                        .getPrivateKeyPEM());
         assertRefused("tls.key", "the key does not belong to the certificate");
         write("tls.key", pem("ENCRYPTED PRIVATE KEY", new byte[9]));
         assertRefused("tls.key", "the key is encrypted");
@@ -220,9 +227,8 @@ class TlsFilesTest {
         write("tls.crt", pem("TRUSTED CERTIFICATE", own.getCertificate().getEncoded()));
         assertRefused("tls.crt", "convert it with: openssl x509");
 
-        X509Bundle expired = certificate("member:a")
-                .notAfter(Instant.now().minusSeconds(60))
-                .buildIssuedBy(authority);
+        X509Bundle expired =
+                certificate("member:a").notAfter(Instant.now().minusSeconds(60)).buildIssuedBy(authority);
         write("tls.crt", expired.getCertificatePEM());
         write("tls.key", expired.getPrivateKeyPEM());
         assertRefused("tls.crt", "the certificate has expired");
@@ -230,9 +236,8 @@ class TlsFilesTest {
 
     @Test
     void anExpiredCertificateIsRefusedEvenIfItIsTrustedItself() throws Exception {
-        X509Bundle expired = certificate("admin")
-                .notAfter(Instant.now().minusSeconds(60))
-                .buildIssuedBy(authority);
+        X509Bundle expired =
+                certificate("admin").notAfter(Instant.now().minusSeconds(60)).buildIssuedBy(authority);
         write("ca.crt", pem("CERTIFICATE", expired.getCertificate().getEncoded()));
         TlsContext context = load();
 

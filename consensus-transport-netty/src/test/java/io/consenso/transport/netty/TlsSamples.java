@@ -56,7 +56,8 @@ final class TlsSamples {
     static byte[] store(String type, X509Bundle own, String password) throws Exception {
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
-        store.setKeyEntry("own", own.getKeyPair().getPrivate(), password.toCharArray(), own.getCertificatePathWithRoot());
+        store.setKeyEntry(
+                "own", own.getKeyPair().getPrivate(), password.toCharArray(), own.getCertificatePathWithRoot());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         store.store(out, password.toCharArray());
         return out.toByteArray();

@@ -141,7 +141,8 @@ class TlsTest {
 
     private SSLContext context(TlsOptions files) throws IOException {
         return TlsFiles.read(files)
-                .toContext(NettyOptions.client(List.of("127.0.0.1:1")).tls(files).build())
+                .toContext(
+                        NettyOptions.client(List.of("127.0.0.1:1")).tls(files).build())
                 .ssl();
     }
 
@@ -157,7 +158,8 @@ class TlsTest {
                         ByteBufAllocator.DEFAULT,
                         Handshake.newBuilder().setHello(hello).build()));
         try (Socket socket = context.getSocketFactory()
-                .createSocket(cluster.address(to).getAddress(), cluster.address(to).getPort())) {
+                .createSocket(
+                        cluster.address(to).getAddress(), cluster.address(to).getPort())) {
             socket.setSoTimeout(20_000);
             bytes.readBytes(socket.getOutputStream(), bytes.readableBytes());
             DataInputStream in = new DataInputStream(socket.getInputStream());
@@ -181,7 +183,8 @@ class TlsTest {
         NettyTransport member = start(A);
         Instant end = Instant.now().plusSeconds(6);
         start(B, write("b", certificate("member:b", "admin").notAfter(end).buildIssuedBy(authority)));
-        SSLContext admin = context(write("admin", certificate("admin").notAfter(end).buildIssuedBy(authority)));
+        SSLContext admin =
+                context(write("admin", certificate("admin").notAfter(end).buildIssuedBy(authority)));
         Hello hello = hello(ofClient(), A);
         assertThat(refusal(admin, A, hello)).isEmpty();
         Await.sure("b may administer", () -> member.mayAdminister(B));
@@ -271,7 +274,8 @@ class TlsTest {
     @Test
     void aClientLearnsThatItDoesNotTrustTheMember() throws Exception {
         start(A);
-        Path other = Files.writeString(directory.resolve("other"), authority("theirs").getCertificatePEM());
+        Path other = Files.writeString(
+                directory.resolve("other"), authority("theirs").getCertificatePEM());
         List<String> refusals = new CopyOnWriteArrayList<>();
 
         try (NettyTransport client = client(TlsOptions.anonymous(other))) {
