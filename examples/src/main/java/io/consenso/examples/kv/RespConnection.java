@@ -212,12 +212,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
                 pipeline.answer();
                 hasMoved = pipeline.start();
                 hasMoved |= read();
+                queuedChecks = hasMoved || !account.isQueued() ? 0 : queuedChecks;
             }
         } catch (RuntimeException e) {
             // The other connections of the event loop must still run.
             channel.pipeline().fireExceptionCaught(e);
         }
-        queuedChecks = account.isQueued() ? queuedChecks : 0;
         if (hasEnded && pipeline.isEmpty() && writer.isEmpty() && !isReleased) {
             if (isInactive) {
                 isReleased = true;
