@@ -158,7 +158,7 @@ final class KvNode implements Closeable {
                 replica::replaceStorage);
         opened(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
-            opened(Monitoring.serve(HostPort.resolved(settings.http().get()), replica, node.self()));
+            opened(Monitoring.serve(HostPort.resolved(settings.http().get()), node, replica));
         }
         opened(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
     }

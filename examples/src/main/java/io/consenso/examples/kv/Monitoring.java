@@ -4,7 +4,9 @@ package io.consenso.examples.kv;
 
 import io.consenso.Health;
 import io.consenso.PeerId;
+import io.consenso.micrometer.NodeMetrics;
 import io.consenso.micrometer.ReplicaMetrics;
+import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -15,10 +17,12 @@ import java.net.InetSocketAddress;
 final class Monitoring {
     private Monitoring() {}
 
-    static WebServer serve(InetSocketAddress address, Replica replica, PeerId self) throws IOException {
+    static WebServer serve(InetSocketAddress address, Node node, Replica replica) throws IOException {
+        PeerId self = node.self();
         // tag::metrics[]
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new ReplicaMetrics(replica, "kv", self).bindTo(registry);
+        new NodeMetrics(node).bindTo(registry);
         // end::metrics[]
         return new WebServer(address, exchange -> {
             Health health = replica.health();
