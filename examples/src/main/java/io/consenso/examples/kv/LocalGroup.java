@@ -36,9 +36,11 @@ final class LocalGroup {
     private final int founders;
     private final int firstPort;
     private final Path data;
+    private final List<String> options;
     private final List<LocalNode> nodes = new CopyOnWriteArrayList<>();
 
-    LocalGroup(Protocol protocol, int founders, int firstPort, Path data) {
+    /** Each node also gets the {@code options}. */
+    LocalGroup(Protocol protocol, int founders, int firstPort, Path data, List<String> options) {
         if (founders < 1 || founders > NODES_MAX) {
             throw new IllegalArgumentException("--nodes is 1 to " + NODES_MAX + ", not " + founders);
         }
@@ -49,6 +51,7 @@ final class LocalGroup {
         this.founders = founders;
         this.firstPort = firstPort;
         this.data = data;
+        this.options = List.copyOf(options);
     }
 
     List<LocalNode> nodes() {
@@ -102,6 +105,7 @@ final class LocalGroup {
                 "--http=" + address(node, HTTP_DISTANCE),
                 "--data=" + data.resolve(id(node)),
                 "--engine=" + protocol.word()));
+        arguments.addAll(options);
         if (node >= founders) {
             arguments.add("--join");
         }

@@ -10,6 +10,7 @@ import io.consenso.examples.Arguments;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.transport.netty.NettyOptions;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullUnmarked;
@@ -83,10 +85,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--supported-version",
-            defaultValue = "1",
             hidden = true,
             description = "The newest version of commands that this build supports. For tests of upgrades.")
-    private int supportedVersion;
+    private Integer supportedVersion;
 
     @Option(
             names = "--no-fsync",
@@ -128,6 +129,24 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--free-bytes-min", converter = Arguments.Size.class, description = "Refuse writes while the disk has less free space.")
     private Long freeBytesMin;
 
+    @Option(
+            names = "--maxmemory",
+            converter = Arguments.Size.class,
+            description = "Refuse writes while the store is larger, as in 500MiB; 0 for no limit. "
+                    + "A quarter of the heap by default.")
+    private Long maxMemory;
+
+    @Option(
+            names = "--memory",
+            converter = Arguments.Size.class,
+            description = "The budget of all queues of the node, as in 64MiB. A share of the heap by default.")
+    private Long memoryBytes;
+
+    @Option(
+            names = "--connections",
+            description = "The most connections; Redis clients get half. Below the limit of open files by default.")
+    private Integer connections;
+
     @Option(names = "--switched", hidden = true, description = "Lets 'up' cut the node off through standard input.")
     private boolean isSwitched;
 
@@ -164,7 +183,28 @@ final class NodeCommand implements Callable<Integer> {
                 ids(witnesses),
                 replaceLostStorage,
                 join,
-                isSwitched);
+                isSwitched,
+                nodeOptions(),
+                maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory));
+    }
+
+    private NodeOptions nodeOptions() {
+        NodeOptions.Builder limits = NodeOptions.builder();
+        if (memoryBytes != null) {
+            limits.memoryBytesMax(memoryBytes);
+        }
+        if (connections != null) {
+            limits.connectionsMax(connections);
+        }
+        return limits.build();
+    }
+
+    /** A node that must be able to return to an older build also holds back the commands of the store. */
+    private int version() {
+        if (supportedVersion != null) {
+            return supportedVersion;
+        }
+        return libraryVersion < 3 ? 1 : KvStore.VERSION;
     }
 
     private static List<String> ids(List<String> lists) {
@@ -188,12 +228,11 @@ final class NodeCommand implements Callable<Integer> {
                         snapshotBytes == null ? defaults.snapshotBytes() : snapshotBytes,
                         defaults.snapshotInterval())
                 .trailingEntries(trailingEntries == null ? defaults.trailingEntries() : trailingEntries)
-                .version(supportedVersion)
+                .version(version())
                 .libraryVersion(libraryVersion)
                 .compressSnapshots(compressSnapshots)
                 .servesClients(true)
-                // The longest request must fit, with the lengths of its words.
-                .commandBytesMax(KvStore.VALUE_BYTES_MAX + (1 << 20))
+                .commandBytesMax(KvStore.COMMAND_BYTES_MAX)
                 .build();
     }
 }

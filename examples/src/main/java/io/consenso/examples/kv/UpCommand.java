@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
+import io.consenso.examples.Arguments;
 import io.consenso.examples.Protocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -41,11 +43,15 @@ final class UpCommand implements Callable<Integer> {
             description = "The first node's port for clients, the others take the next ones; 6379 by default.")
     private int port;
 
+    @Option(names = "--maxmemory", converter = Arguments.Size.class, description = "As for node.")
+    private Long maxMemory;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Protocol protocol = Protocol.named(engine);
         data = data == null ? defaultData(protocol) : data;
-        LocalGroup group = new LocalGroup(protocol, nodes, port, data);
+        List<String> options = maxMemory == null ? List.of() : List.of("--maxmemory=" + maxMemory);
+        LocalGroup group = new LocalGroup(protocol, nodes, port, data, options);
         Runtime.getRuntime().addShutdownHook(new Thread(group::stop, "stop"));
         group.start();
         String leader = awaitLeader(group);

@@ -53,6 +53,16 @@ class NodeCommandTest {
     }
 
     @Test
+    void theLimitsReachTheNode() {
+        KvNode.Settings settings = settings("--maxmemory=1GiB", "--memory=64MiB", "--connections=200");
+        assertThat(settings.maxMemory()).hasValue(1 << 30);
+        assertThat(settings.node().memoryBytesMax()).isEqualTo(64 << 20);
+        assertThat(settings.node().connectionsMax()).isEqualTo(200);
+        assertThat(settings.replica().version()).isEqualTo(KvStore.VERSION);
+        assertThat(settings("--library-version=2").replica().version()).isEqualTo(1);
+    }
+
+    @Test
     void valuesAreNotExpanded() {
         assertThat(settings("--data", "@pom.xml").data()).hasToString("@pom.xml");
         assertThat(settings("--data", "a$$b").data()).hasToString("a$$b");
