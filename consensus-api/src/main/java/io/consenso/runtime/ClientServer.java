@@ -3,8 +3,6 @@
 package io.consenso.runtime;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -20,6 +18,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.proto.AwaitedCalls;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientFailure;
@@ -32,9 +31,9 @@ import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,24 +43,26 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
 final class ClientServer implements Transport.Receiver {
-    /** A client repeats a request if the reply is lost. This many changes are then not executed again. */
-    private static final int FINISHED_MAX = 1_024;
+    /** How much longer than its commands a request may be. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    private static final int ADMIN_CALLS_MAX = 1_024;
+    /** Shorter answers are sent without asking the transport for room. */
+    private static final int SHORT_ANSWER_BYTES = 1 << 10;
+
+    /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final Replica.Parts parts;
     private final Replica replica;
     private final ReplicaLoop<?> loop;
     private final RemoteSessions sessions;
     private final SnapshotServer snapshots;
-    private final Map<Call, CompletableFuture<ClientReply>> calls = new ConcurrentHashMap<>();
-    private final ArrayDeque<Call> finished = new ArrayDeque<>();
-    private final CallLimit queries;
+    private final MemoryBudget.Account memory;
+    private final RemoteCalls calls;
+    private final long requestBytesMax;
 
-    /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
-    private final CallLimit adminCalls;
-
-    private record Call(PeerId client, long id) {}
+    /** Since when the commands of a client have found no room. */
+    private final Map<PeerId, Long> pausedAtNanos = new ConcurrentHashMap<>();
 
     ClientServer(
             Replica.Parts parts,
@@ -75,35 +76,96 @@ final class ClientServer implements Transport.Receiver {
         this.sessions = sessions;
         this.snapshots = snapshots;
         ReplicaOptions options = parts.options();
-        queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
-        adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
+        memory = parts.node().clientMemory().openGroup();
+        calls = new RemoteCalls(parts, sessions, memory);
+        requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
-        try {
-            dispatch(from, ClientRequest.parseFrom(frame.asByteBuffer()));
-        } catch (InvalidProtocolBufferException | MalformedFrameException e) {
-            loop.droppedInvalid(from, e);
+        if (!tryReceive(from, frame)) {
+            loop.dropped();
         }
     }
 
     @Override
+    public boolean offerFrame(PeerId client, Bytes frame) {
+        if (tryReceive(client, frame)) {
+            return true;
+        }
+        long now = parts.host().nanoTime();
+        if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
+            return false;
+        }
+        loop.dropped();
+        return true;
+    }
+
+    /**
+     * Returns false if the frame has commands for which there is no room. They cannot be refused, because a repetition
+     * may still be applied. If they are dropped, the client learns that from the log and sends them again.
+     */
+    private boolean tryReceive(PeerId from, Bytes frame) {
+        try {
+            if (!ClientFrame.hasCommands(frame)) {
+                dispatch(from, ClientFrame.parse(frame, requestBytesMax), frame.length());
+                return true;
+            }
+            Optional<Runnable> release = acceptsCommands() ? acquire(from, frame.length()) : Optional.of(() -> {});
+            if (release.isEmpty()) {
+                return false;
+            }
+            pausedAtNanos.remove(from);
+            order(from, frame, release.get());
+        } catch (MalformedFrameException e) {
+            loop.droppedInvalid(from, e);
+        }
+        return true;
+    }
+
+    private Optional<Runnable> acquire(PeerId client, long bytes) {
+        return parts.node().clientMemory().tryAcquire(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
+    }
+
+    @Override
     public void onDisconnect(PeerId peer) {
+        pausedAtNanos.remove(peer);
         sessions.disconnected(peer);
     }
 
-    private void dispatch(PeerId from, ClientRequest request) throws MalformedFrameException {
-        if (request.hasIdentity() && !serves(IdentityCodec.decode(request.getIdentity()), request)) {
-            sessions.send(from, location().setId(request.getId()));
+    /** Releases the memory of a closed replica. */
+    void close() {
+        calls.close();
+        memory.close();
+    }
+
+    private void dispatch(PeerId from, ClientFrame frame, int frameBytes) {
+        ClientRequest request = frame.request();
+        if (isRedirected(from, request)) {
             return;
         }
         switch (request.getRequestCase()) {
-            case LOCATE -> sessions.send(from, location().setId(request.getId()));
+            case LOCATE ->
+                sessions.send(
+                        from,
+                        location(calls.missing(from, request.getAwaitedList())).setId(request.getId()));
             case OPEN -> open(from, request);
-            case COMMANDS -> order(from, request.getCommands());
-            default -> call(new Call(from, request.getId()), request);
+            default ->
+                calls.call(
+                        from,
+                        request,
+                        frameBytes,
+                        () -> execute(from, frame).exceptionally(failure -> failure(failure, request)));
         }
+    }
+
+    /** Answers a client of another history with the location. Returns whether it is one. */
+    private boolean isRedirected(PeerId from, ClientRequest request) {
+        boolean isForeign = request.hasIdentity() && !serves(IdentityCodec.decode(request.getIdentity()), request);
+        if (isForeign) {
+            sessions.send(from, location().setId(request.getId()));
+        }
+        return isForeign;
     }
 
     /**
@@ -127,9 +189,14 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private ClientReply.Builder location() {
+        return location(List.of());
+    }
+
+    private ClientReply.Builder location(List<Long> missing) {
         Progress progress = loop.progress();
         Location.Builder location = Location.newBuilder()
                 .setSelf(parts.self().value())
+                .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
                 .setLeads(progress.role() == Role.LEADER)
                 .setEpoch(progress.epoch())
                 .setNoSpace(loop.spaceRefusal().orElse(""))
@@ -148,18 +215,34 @@ final class ClientServer implements Transport.Receiver {
             sessions.send(from, location().setId(request.getId()));
             return;
         }
-        // Unknown fields could have any length.
-        OpenSession open = request.getOpen().toBuilder()
-                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-                .build();
+        OpenSession open = request.getOpen();
+        Optional<Runnable> release = acquire(from, open.getSerializedSize());
+        if (release.isEmpty()) {
+            sessions.send(from, RemoteCalls.refusal(true).setId(request.getId()));
+            return;
+        }
         sessions.awaitOpening(from, request.getId(), open);
-        loop.order(CommandBlock.open(open));
+        loop.order(CommandBlock.open(open), release.get());
     }
 
-    private void order(PeerId from, ClientCommands sent) throws MalformedFrameException {
-        if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
+    private void order(PeerId from, Bytes frame, Runnable release) throws MalformedFrameException {
+        Optional<CommandBlock> block = Optional.empty();
+        try {
+            block = accept(from, ClientFrame.parse(frame, requestBytesMax).request());
+        } finally {
+            block.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
+        }
+    }
+
+    private Optional<CommandBlock> accept(PeerId from, ClientRequest request) throws MalformedFrameException {
+        ClientCommands sent = request.getCommands();
+        if (isRedirected(from, request)) {
+            return Optional.empty();
+        } else if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
             sessions.askToReopen(from);
-            return;
+            return Optional.empty();
+        } else if (sent.getCommandsCount() > parts.options().batchBytesMax()) {
+            throw new MalformedFrameException("a client has sent " + sent.getCommandsCount() + " commands at once");
         }
         List<Bytes> commands =
                 sent.getCommandsList().stream().map(ClientServer::bytes).toList();
@@ -174,58 +257,17 @@ final class ClientServer implements Transport.Receiver {
                 || sent.getFirstSequence() > Long.MAX_VALUE / 2) {
             throw new MalformedFrameException("the commands of a client have invalid sequence numbers");
         }
-        loop.order(CommandBlock.of(
+        return Optional.of(CommandBlock.of(
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
 
-    /** Executes a request, unless it repeats one that is in progress or a recent change. */
-    private void call(Call call, ClientRequest request) {
-        CallLimit limit = request.hasQuery() ? queries : adminCalls;
-        int bytes = request.getSerializedSize();
-        if (!limit.tryAcquire(bytes)) {
-            // The client repeats it.
-            return;
-        }
-        CompletableFuture<ClientReply> result = new CompletableFuture<>();
-        CompletableFuture<ClientReply> earlier = calls.putIfAbsent(call, result);
-        if (earlier != null) {
-            limit.release(bytes);
-            if (earlier.isDone()) {
-                sessions.send(call.client(), earlier.join().toBuilder());
-            }
-            return;
-        }
-        var unused = execute(call.client(), request)
-                .exceptionally(failure -> failure(failure, request))
-                .thenAccept(reply -> {
-                    result.complete(reply.setId(call.id()).build());
-                    limit.release(bytes);
-                    finish(call, isChange(request) && parts.transport().mayAdminister(call.client()));
-                    sessions.send(call.client(), reply);
-                });
-    }
-
-    private synchronized void finish(Call call, boolean isKept) {
-        if (!isKept) {
-            calls.remove(call);
-            return;
-        }
-        finished.add(call);
-        if (finished.size() > FINISHED_MAX) {
-            calls.remove(finished.remove());
-        }
-    }
-
-    private static boolean isChange(ClientRequest request) {
-        return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage();
-    }
-
-    private CompletableFuture<ClientReply.Builder> execute(PeerId client, ClientRequest request) {
+    private CompletableFuture<ClientReply.Builder> execute(PeerId client, ClientFrame frame) {
+        ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
                 case QUERY ->
-                    replica.query(bytes(request.getQuery().getQuery()), mode(request.getQuery()))
-                            .thenApply(this::value);
+                    replica.query(frame.query(), mode(request.getQuery()), true)
+                            .thenApply(value -> answer(client, value));
                 case STATUS -> CompletableFuture.completedFuture(status());
                 default -> administer(client, request);
             };
@@ -238,7 +280,7 @@ final class ClientServer implements Transport.Receiver {
         if (!parts.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         }
-        if (isChange(request) && !leads()) {
+        if (RemoteCalls.isChange(request) && !leads()) {
             return CompletableFuture.completedFuture(location());
         }
         return switch (request.getRequestCase()) {
@@ -286,7 +328,10 @@ final class ClientServer implements Transport.Receiver {
         }
         CompletableFuture<ClientReply.Builder> part = new CompletableFuture<>();
         snapshots.onRequest(
-                client, request, (chunk, data) -> part.complete(value(data).setChunk(chunk)));
+                client,
+                request,
+                (chunk, data) ->
+                        part.complete(hasRoom(client, data) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
         return part;
     }
 
@@ -309,6 +354,20 @@ final class ClientServer implements Transport.Receiver {
 
     private static ClientReply.Builder members(Membership members) {
         return ClientReply.newBuilder().setValue(MembershipCodec.toByteString(members));
+    }
+
+    /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
+    private ClientReply.Builder answer(PeerId client, Bytes value) {
+        if (!sessions.fitsFrame(value) || hasRoom(client, value)) {
+            return value(value);
+        }
+        MemoryBudget budget = parts.node().budget();
+        MemoryBudget.Use use = MemoryBudget.Use.CLIENT_OUTPUT;
+        return RemoteCalls.refusal(budget.usedBytes(use) + value.length() > budget.bytesMax(use) / 2);
+    }
+
+    private boolean hasRoom(PeerId client, Bytes value) {
+        return value.length() <= SHORT_ANSWER_BYTES || parts.transport().hasRoom(client, value.length() + 256L);
     }
 
     private ClientReply.Builder value(Bytes value) {
@@ -340,7 +399,7 @@ final class ClientServer implements Transport.Receiver {
             return ClientFailure.Kind.REJECTED;
         }
         // A replica that stops may have begun the change.
-        boolean isUnknown = isChange(request) && !(cause instanceof ConsensusException.NotLeader);
+        boolean isUnknown = RemoteCalls.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
         return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
     }
 }

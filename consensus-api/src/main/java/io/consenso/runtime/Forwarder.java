@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,6 +20,11 @@ final class Forwarder {
     private final Replica.Parts parts;
     private final Proposals proposals;
     private final OwnSession own;
+    private final Runnable wake;
+
+    /** A leader with the same budget has room for this much from two members. It would drop more. */
+    private final long windowBytes;
+
     private long headSeen;
     private long quietSinceNanos;
     private long askNanos = ASK_NANOS;
@@ -26,18 +32,20 @@ final class Forwarder {
     /** Whether commands that the leader may have received have expired since the last block was sent. */
     private boolean isFloorStale;
 
-    Forwarder(Replica.Parts parts, LocalRequests requests) {
+    Forwarder(Replica.Parts parts, LocalRequests requests, Runnable wake) {
         this.parts = parts;
         proposals = requests.proposals();
         own = requests.session();
+        this.wake = wake;
+        windowBytes = parts.node().budget().bytesMax(MemoryBudget.Use.FORWARDED) / 3;
     }
 
-    /** Sends all unsent commands if a leader is known. If there are none, reports expired commands to the leader. */
+    /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
     void forward(Optional<PeerId> leader, SnapshotTransfer.Sender sender) {
         if (leader.isEmpty() || leader.get().equals(parts.self())) {
             return;
         }
-        while (proposals.hasUnsent()) {
+        while (proposals.hasUnsent() && proposals.isSentBelow(windowBytes, wake)) {
             Optional<CommandBlock> block = Ordering.takeOwn(
                     proposals, own, parts.host().nanoTime(), parts.options().batchBytesMax());
             if (block.isEmpty()) {

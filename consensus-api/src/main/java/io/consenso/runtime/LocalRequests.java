@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -68,10 +69,11 @@ final class LocalRequests {
 
     LocalRequests(Replica.Parts parts, Consumer<Wake> loop) {
         ReplicaOptions options = parts.options();
-        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), parts.callbacks());
+        MemoryBudget budget = parts.node().budget();
+        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, parts.callbacks());
         session = new OwnSession(
                 parts.host().random().nextLong(), options.sessionTtl().toMillis());
-        reads = new Reads(options.pendingCommandsMax(), parts.callbacks());
+        reads = new Reads(options.pendingCommandsMax(), budget, parts.callbacks());
         remote = new RemoteSessions(parts);
         this.loop = loop;
     }

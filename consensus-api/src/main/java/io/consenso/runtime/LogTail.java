@@ -25,6 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LogTail implements LogView {
     private static final int RING_MIN = 16;
 
+    /** What the objects of an entry take beyond {@link Entry#size}. */
+    private static final int ENTRY_COST_BYTES = 96;
+
     private final Log log;
     private final long cacheBytes;
     private final long unsyncedBytesMax;
@@ -39,6 +42,8 @@ final class LogTail implements LogView {
     private long last;
     private LogPosition floor;
     private long memoryBytes;
+    private int memoryEntries;
+    private long changedFrom = Long.MAX_VALUE;
     private long unsyncedBytes;
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
 
@@ -93,10 +98,11 @@ final class LogTail implements LogView {
         }
     }
 
-    /** Removes applied entries from memory while all groups of the node together keep more than the limit. */
-    void applied(long index) {
-        if (nodeBytes.get() > cacheBytes) {
-            dropUpTo(index, cacheBytes);
+    /** Removes applied entries from memory while all groups of the node together keep more than either limit. */
+    void applied(long index, long appliedBytesMax) {
+        long limit = Math.min(cacheBytes, appliedBytesMax);
+        if (nodeBytes.get() > limit) {
+            dropUpTo(index, limit);
         }
     }
 
@@ -106,6 +112,32 @@ final class LogTail implements LogView {
         if (memoryFrom > last && ring.length > RING_MIN) {
             ring = new Entry[RING_MIN];
         }
+    }
+
+    /** Returns the memory of the durable entries, and of the objects of all entries, in bytes. */
+    synchronized long cachedBytes() {
+        return Math.max(0, memoryBytes - unsyncedBytes) + (long) memoryEntries * ENTRY_COST_BYTES;
+    }
+
+    /** Removes durable entries from memory until {@link #cachedBytes} is at most this. */
+    synchronized void shrinkCache(long bytesMax) {
+        long keepFrom = firstUnsynced();
+        while (cachedBytes() > bytesMax && memoryFrom < keepFrom) {
+            dropFirst();
+        }
+    }
+
+    /** Resets {@link #changedFrom}. */
+    synchronized void watchChanges() {
+        changedFrom = Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the lowest index at which an entry was replaced or truncated, or a gap was filled, or {@link
+     * Long#MAX_VALUE}.
+     */
+    synchronized long changedFrom() {
+        return changedFrom;
     }
 
     /** Stops counting the entries of this group for the node. The log must not change afterwards. */
@@ -263,6 +295,9 @@ final class LogTail implements LogView {
     }
 
     private void put(long batch, Entry entry) {
+        if (entry.index() <= last) {
+            changedFrom = Math.min(changedFrom, entry.index());
+        }
         if (entry.index() < memoryFrom) {
             rewritten.put(entry.index(), new Rewritten(batch, entry));
             return;
@@ -272,11 +307,13 @@ final class LogTail implements LogView {
         }
         Entry replaced = ring[slot(entry.index())];
         count(entry.size() - (replaced == null ? 0 : replaced.size()));
+        memoryEntries += replaced == null ? 1 : 0;
         ring[slot(entry.index())] = entry;
         last = Math.max(last, entry.index());
     }
 
     private void truncate(long from) {
+        changedFrom = Math.min(changedFrom, from);
         for (long index = Math.max(from, memoryFrom); index <= last; index++) {
             forget(index);
         }
@@ -304,6 +341,7 @@ final class LogTail implements LogView {
         Entry entry = ring[slot(index)];
         if (entry != null) {
             count(-entry.size());
+            memoryEntries--;
             ring[slot(index)] = null;
         }
     }

@@ -42,6 +42,7 @@ public final class Node implements AutoCloseable {
     private final Host host;
     private final LogLane log;
     private final MemoryBudget budget;
+    private final ClientMemory clientMemory;
     private final Closeable shared;
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger awakeGroups = new AtomicInteger();
@@ -61,6 +62,7 @@ public final class Node implements AutoCloseable {
         this.host = host;
         this.log = log;
         this.budget = budget;
+        clientMemory = new ClientMemory(budget);
         this.shared = shared;
     }
 
@@ -263,6 +265,10 @@ public final class Node implements AutoCloseable {
 
     LogLane log() {
         return log;
+    }
+
+    ClientMemory clientMemory() {
+        return clientMemory;
     }
 
     /** Returns the size of the log entries that all groups keep in memory. */

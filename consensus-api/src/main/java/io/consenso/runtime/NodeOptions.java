@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** The limits of a {@link Node}, which all its groups share. */
 public final class NodeOptions {
-    private static final long MEMORY_BYTES_MIN = 1 << 20;
+    private static final long MEMORY_BYTES_MIN = 64 << 10;
 
     /** For 10,000 clients and 1,000 peers. */
     private static final int DEFAULT_CONNECTIONS_MAX = 11_000;
@@ -80,7 +80,7 @@ public final class NodeOptions {
 
         /**
          * Sets how many bytes the queues of all groups and connections may use together; see {@link MemoryBudget}. Past
-         * it, work waits or callers get {@code Overloaded}. State machines are not included. At least 1 MiB. Default: a
+         * it, work waits or callers get {@code Overloaded}. State machines are not included. At least 64 KiB. Default: a
          * third of the maximum heap.
          */
         public Builder memoryBytesMax(long bytes) {
@@ -101,7 +101,7 @@ public final class NodeOptions {
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public NodeOptions build() {
             if (memoryBytesMax < MEMORY_BYTES_MIN) {
-                throw new IllegalArgumentException("memoryBytesMax must be at least 1 MiB, is " + memoryBytesMax);
+                throw new IllegalArgumentException("memoryBytesMax must be at least 64 KiB, is " + memoryBytesMax);
             }
             if (connectionsMax <= 0) {
                 throw new IllegalArgumentException("connectionsMax must be positive, is " + connectionsMax);

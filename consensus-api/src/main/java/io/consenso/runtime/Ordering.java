@@ -8,11 +8,13 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -23,12 +25,16 @@ import java.util.random.RandomGenerator;
 final class Ordering {
     private static final int ENTRIES_IN_FLIGHT_MAX = 2;
 
+    /** The objects of a waiting block, and the header of its frame. */
+    static final int BLOCK_COST_BYTES = 256;
+
     private final Replica.Parts parts;
     private final Proposals proposals;
     private final OwnSession own;
     private final EntryMaker entries;
     private final RandomGenerator random;
-    private final ArrayDeque<CommandBlock> forwarded = new ArrayDeque<>();
+    private final ArrayDeque<Queued> forwarded = new ArrayDeque<>();
+    private final MemoryBudget.Account memberMemory;
     private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
 
     /**
@@ -52,7 +58,13 @@ final class Ordering {
      */
     private record Received(long next, boolean isAskedFor, long floor) {}
 
-    private long forwardedBytes;
+    /** A block of another member or of a remote client, and what releases its memory. */
+    private record Queued(CommandBlock block, boolean isRemote, Runnable release) {}
+
+    // Counted apart, so that clients do not displace members.
+    private long memberBytes;
+    private long remoteBytes;
+
     private long lastMillis;
     private long nextProposal = 1;
 
@@ -62,10 +74,41 @@ final class Ordering {
         own = requests.session();
         this.entries = entries;
         random = parts.host().random();
+        memberMemory = parts.node().budget().open(MemoryBudget.Use.FORWARDED);
+    }
+
+    /** Adds commands that another member has forwarded. */
+    void add(CommandBlock block) throws MalformedFrameException {
+        BooleanSupplier fits = () -> fits(memberBytes, block) && memberMemory.hasRoom(cost(block));
+        toLog(block, fits).ifPresent(logged -> {
+            memberMemory.acquire(cost(logged));
+            enqueue(new Queued(logged, false, () -> memberMemory.release(cost(logged))));
+        });
+    }
+
+    /** Adds commands of a remote client. Runs {@code release} as soon as they do not wait any more. */
+    void addRemote(CommandBlock block, Runnable release) throws MalformedFrameException {
+        Optional<CommandBlock> logged = Optional.empty();
+        try {
+            if (remoteBytes < parts.options().pendingBytesMax()) {
+                logged = toLog(block, () -> fits(remoteBytes, block));
+            }
+        } finally {
+            logged.ifPresentOrElse(waiting -> enqueue(new Queued(waiting, true, release)), release);
+        }
+    }
+
+    private static long cost(CommandBlock block) {
+        return (long) block.size() + BLOCK_COST_BYTES;
+    }
+
+    /** If no block of the same origin waits, one of any size fits. */
+    private boolean fits(long waitingBytes, CommandBlock block) {
+        return waitingBytes == 0 || waitingBytes + block.size() <= parts.options().pendingBytesMax();
     }
 
     /**
-     * Adds commands that another replica has forwarded. If the queue is empty, a block of any size is accepted.
+     * Returns what must be logged for a received block.
      *
      * <p>If there is no space for a block, or if an earlier block was lost, logging the block would be useless. An
      * empty block is logged instead. When its owner applies it, the owner sends the commands again. Until then, further
@@ -74,21 +117,17 @@ final class Ordering {
      * <p>A block without commands reports the owner's floor. It is logged only if the owner still waits for earlier
      * commands.
      */
-    void add(CommandBlock block) throws MalformedFrameException {
+    private Optional<CommandBlock> toLog(CommandBlock block, BooleanSupplier fits) throws MalformedFrameException {
         long end = block.end();
         if (block.open().isPresent()) {
-            enqueue(block);
-            return;
+            return Optional.of(block);
         }
         if (block.commands().isEmpty()) {
             received.computeIfPresent(
                     block.session(),
                     (session, known) ->
                             new Received(known.next(), known.isAskedFor(), Math.max(known.floor(), block.floor())));
-            if (block.first() > block.floor()) {
-                enqueue(block);
-            }
-            return;
+            return block.first() > block.floor() ? Optional.of(block) : Optional.empty();
         }
         if (received.size() > Sessions.SESSIONS_MAX) {
             // The oldest session has probably expired. If not, some of its commands may be logged in vain.
@@ -97,31 +136,53 @@ final class Ordering {
         Received before = received.getOrDefault(block.session(), new Received(block.first(), false, 0));
         if (end <= before.floor()) {
             // A late copy. It must not change which command is expected next.
-            return;
+            return Optional.empty();
         }
         long floor = Math.max(before.floor(), block.floor());
         boolean isGap = block.first() > before.next() && floor <= before.next();
         if (isGap && before.isAskedFor()) {
-            return;
+            return Optional.empty();
         }
-        boolean fits = forwarded.isEmpty()
-                || forwardedBytes + block.size() <= parts.options().pendingBytesMax();
-        if (fits && !isGap) {
+        if (!isGap && fits.getAsBoolean()) {
             received.put(block.session(), new Received(end, false, floor));
-            enqueue(block);
-        } else {
-            received.put(block.session(), new Received(isGap ? before.next() : block.first(), true, floor));
-            enqueue(block.with(end, Bytes.EMPTY));
+            return Optional.of(block);
+        }
+        received.put(block.session(), new Received(isGap ? before.next() : block.first(), true, floor));
+        return Optional.of(block.with(end, Bytes.EMPTY));
+    }
+
+    private void enqueue(Queued queued) {
+        forwarded.add(queued);
+        count(queued, queued.block().size());
+    }
+
+    private CommandBlock dequeue() {
+        Queued queued = forwarded.remove();
+        count(queued, -queued.block().size());
+        queued.release().run();
+        return queued.block();
+    }
+
+    private void count(Queued queued, long bytes) {
+        remoteBytes += queued.isRemote() ? bytes : 0;
+        memberBytes += queued.isRemote() ? 0 : bytes;
+    }
+
+    /** Drops the blocks of members and clients. Their owners send them again. */
+    void clear() {
+        while (!forwarded.isEmpty()) {
+            dequeue();
         }
     }
 
-    boolean isFull() {
-        return forwardedBytes >= parts.options().pendingBytesMax();
-    }
-
-    private void enqueue(CommandBlock block) {
-        forwarded.add(block);
-        forwardedBytes += block.size();
+    /** Returns about how many bytes of waiting commands {@link #propose(Engine, long)} would put into entries. */
+    long nextBytes() {
+        long room = entries.isFree() ? ENTRIES_IN_FLIGHT_MAX - inFlight.size() - unaccepted.size() : 0;
+        return room <= 0
+                ? 0
+                : Math.min(
+                        memberBytes + remoteBytes + proposals.unsentBytes(),
+                        room * parts.options().batchBytesMax());
     }
 
     /** Proposes as many entries as may be in progress. */
@@ -161,8 +222,7 @@ final class Ordering {
     /** Updates the state from the result of a poll. Returns whether another entry can be proposed now. */
     boolean follow(List<Entry> appended, Progress progress) {
         if (progress.role() != Role.LEADER) {
-            forwarded.clear();
-            forwardedBytes = 0;
+            clear();
             leaderChanged();
             return false;
         }
@@ -215,10 +275,8 @@ final class Ordering {
             }
         }
         while (!forwarded.isEmpty()
-                && (blocks.isEmpty() || bytes + forwarded.peek().size() <= bytesMax)) {
-            CommandBlock block = forwarded.remove();
-            forwardedBytes -= block.size();
-            bytes += addAwaited(block, blocks);
+                && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
+            bytes += addAwaited(dequeue(), blocks);
         }
         return blocks.isEmpty()
                 ? Optional.empty()

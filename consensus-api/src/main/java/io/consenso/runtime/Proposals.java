@@ -6,7 +6,9 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.runtime.LocalRequests.Wake;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Surroundings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +24,15 @@ import org.jspecify.annotations.Nullable;
  * the loop lane sends them, and the apply lane answers them at the head.
  */
 final class Proposals {
+    /** The future with one callback, and the other objects of a command. */
+    private static final int COMMAND_COST_BYTES = 160;
+
+    /** How often commands that are refused cause a search for cancelled ones. */
+    private static final long PURGE_NANOS = Duration.ofMillis(100).toNanos();
+
     private final int countMax;
     private final long bytesMax;
+    private final Prepaid memory;
     private final Callbacks callbacks;
 
     private Pending[] ring = new Pending[64];
@@ -37,12 +46,21 @@ final class Proposals {
     private int attempt;
 
     private long bytes;
+
+    /** The length of the commands from {@code head} to {@code unsent}. */
+    private long sentBytes;
+
+    /** Runs at the next answer, because commands wait until fewer are under way. */
+    private @Nullable Runnable whenAnswered;
+
+    private long purgeAtDeadline = Long.MIN_VALUE;
     private Optional<ConsensusException.Halted> closed = Optional.empty();
     private volatile @Nullable Answers answering;
 
-    Proposals(int countMax, long bytesMax, Callbacks callbacks) {
+    Proposals(int countMax, long bytesMax, MemoryBudget budget, Callbacks callbacks) {
         this.countMax = countMax;
         this.bytesMax = bytesMax;
+        memory = new Prepaid(budget);
         this.callbacks = callbacks;
     }
 
@@ -91,9 +109,11 @@ final class Proposals {
         if (closed.isPresent()) {
             throw closed.get();
         }
-        if (tail - head >= countMax || (tail > head && bytes + command.length() > bytesMax)) {
-            throw new ConsensusException.Overloaded(
-                    (tail - head) + " commands of " + bytes + " bytes are unanswered on this replica");
+        if (!tryAdmit(command) && !(purge(deadlineNanos) && tryAdmit(command))) {
+            throw isFullWith(command)
+                    ? new ConsensusException.Overloaded(
+                            (tail - head) + " commands of " + bytes + " bytes are unanswered on this replica")
+                    : Prepaid.refusal();
         }
         if (tail - head == ring.length) {
             grow();
@@ -103,6 +123,53 @@ final class Proposals {
         Wake wake = announcement.add(unsent == tail, tail == head, isBatch);
         tail++;
         return wake;
+    }
+
+    private boolean isFullWith(Bytes command) {
+        return tail - head >= countMax || (tail > head && bytes + command.length() > bytesMax);
+    }
+
+    private boolean tryAdmit(Bytes command) {
+        return !isFullWith(command) && memory.tryTake(cost(command));
+    }
+
+    private static long cost(Bytes command) {
+        return (long) command.length() + COMMAND_COST_BYTES;
+    }
+
+    /**
+     * Removes commands whose futures the caller has cancelled or completed: those at the head, as if they had expired,
+     * and those that were never sent, whose sequence numbers nobody knows. Returns whether there were any.
+     *
+     * @param deadlineNanos the deadline of a new command, which serves as a clock
+     */
+    private boolean purge(long deadlineNanos) {
+        long before = tail - head;
+        long awaited = head;
+        while (awaited < tail && ring[slot(awaited)].future.isDone()) {
+            awaited++;
+        }
+        removeUpTo(awaited);
+        if (deadlineNanos >= purgeAtDeadline) {
+            purgeAtDeadline = deadlineNanos + PURGE_NANOS;
+            purgeUnsent();
+        }
+        return tail - head < before;
+    }
+
+    private void purgeUnsent() {
+        long kept = unsent;
+        for (long sequence = unsent; sequence < tail; sequence++) {
+            Pending pending = ring[slot(sequence)];
+            ring[slot(sequence)] = null;
+            if (pending.sendings == 0 && pending.future.isDone()) {
+                bytes -= pending.command.length();
+                memory.giveBack(cost(pending.command));
+            } else {
+                ring[slot(kept++)] = pending;
+            }
+        }
+        tail = kept;
     }
 
     /** Returns whether the loop lane must be woken for commands of a batch. */
@@ -132,6 +199,17 @@ final class Proposals {
         return unsent < tail;
     }
 
+    /** Returns about how many bytes the unsent commands have in an entry. */
+    synchronized long unsentBytes() {
+        return bytes - sentBytes + (tail - unsent);
+    }
+
+    /** Returns whether fewer bytes are sent and unanswered. If not, runs the task at the next answer. */
+    synchronized boolean isSentBelow(long bytesLimit, Runnable task) {
+        whenAnswered = sentBytes < bytesLimit ? null : task;
+        return whenAnswered == null;
+    }
+
     /**
      * Returns the next commands to send: at most {@code bytesLimit} bytes, but at least one command. Returns empty if
      * all commands are sent.
@@ -154,6 +232,7 @@ final class Proposals {
         for (long sequence = first; sequence < unsent; sequence++) {
             Pending pending = ring[slot(sequence)];
             pending.sendings++;
+            sentBytes += pending.command.length();
             writer.add(pending.command);
         }
         return Optional.of(CommandBlock.of(session, head, first, attempt, writer.finish()));
@@ -175,6 +254,7 @@ final class Proposals {
     /** Marks all unanswered commands to be sent again, starting with the first. */
     synchronized void resend() {
         unsent = head;
+        sentBytes = 0;
         attempt++;
     }
 
@@ -204,6 +284,7 @@ final class Proposals {
      */
     void answer(long first, List<Reply> replies) {
         Answers answers;
+        Runnable sendMore;
         synchronized (this) {
             int skip = (int) Math.max(0, head - first);
             if (skip >= replies.size()) {
@@ -216,6 +297,11 @@ final class Proposals {
             answers = new Answers(
                     removeUpTo(Math.min(tail, first + replies.size())), replies.subList(skip, replies.size()));
             answering = answers;
+            sendMore = whenAnswered;
+            whenAnswered = null;
+        }
+        if (sendMore != null) {
+            sendMore.run();
         }
         answers.complete();
         answering = null;
@@ -282,6 +368,7 @@ final class Proposals {
             }
             doubtful = removeUpTo(until);
             unsent = head;
+            sentBytes = 0;
         }
         for (Pending command : doubtful) {
             callbacks.fail(
@@ -309,6 +396,7 @@ final class Proposals {
             if (closed.isEmpty()) {
                 closed = Optional.of(reason);
             }
+            memory.close();
         }
         fail(
                 Long.MAX_VALUE,
@@ -335,13 +423,17 @@ final class Proposals {
 
     private List<Pending> removeUpTo(long sequence) {
         List<Pending> removed = new ArrayList<>((int) Math.max(0, sequence - head));
+        long freed = 0;
         while (head < sequence) {
             Pending pending = ring[slot(head)];
             removed.add(pending);
             bytes -= pending.command.length();
+            sentBytes -= head < unsent ? pending.command.length() : 0;
+            freed += cost(pending.command);
             ring[slot(head)] = null;
             head++;
         }
+        memory.giveBack(freed);
         unsent = Math.max(unsent, head);
         return removed;
     }

@@ -9,6 +9,7 @@ import io.consenso.ReadMode;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.LocalRequests.Wake;
+import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queries that have no reply yet. Linearizable queries need a read index from the engine. All waiting queries share
@@ -29,6 +31,11 @@ final class Reads {
     /** A query that only waits. The state machine does not see it. Compared by identity. */
     static final Bytes BARRIER = Bytes.ofUtf8("barrier");
 
+    /** The future with one callback, and the other objects of a query. */
+    private static final int QUERY_COST_BYTES = 192;
+
+    private static final CompletableFuture<Bytes> DONE = CompletableFuture.completedFuture(Bytes.EMPTY);
+
     private static final int BATCHES_MAX = 4;
     private static final long GATHER_NANOS = Duration.ofMillis(50).toNanos();
     private static final long ASK_AGAIN_NANOS = Duration.ofMillis(500).toNanos();
@@ -38,7 +45,15 @@ final class Reads {
     private final Callbacks callbacks;
 
     // Guarded by this.
+    private final Prepaid memory;
     private int count;
+    private int localCount;
+
+    /** Remote queries that have failed at their deadline, but that a blocked apply lane still holds. */
+    private final MemoryBudget.Account overdue;
+
+    private final long overdueBytesMax;
+    private @Nullable Read lastLeft;
     private boolean isWatched;
     private List<Read> arrived = new ArrayList<>();
     private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
@@ -59,7 +74,41 @@ final class Reads {
     private long sweepAtNanos = Long.MIN_VALUE;
 
     /** A query and the future for its reply. */
-    record Read(Bytes query, boolean trustsLease, CompletableFuture<Bytes> future, long deadlineNanos) {
+    static final class Read {
+        private final Bytes query;
+        private final boolean trustsLease;
+        private final boolean isRemote;
+        private final long deadlineNanos;
+
+        /** Replaced by {@link #DONE} after it is done. */
+        private volatile CompletableFuture<Bytes> future;
+
+        /** Guarded by the {@link Reads}. */
+        private boolean hasLeft;
+
+        private boolean isOverdue;
+
+        /** @param isRemote whether {@link ClientServer} limits it, so that it takes no place of a local query */
+        Read(Bytes query, boolean trustsLease, boolean isRemote, CompletableFuture<Bytes> future, long deadlineNanos) {
+            this.query = query;
+            this.trustsLease = trustsLease;
+            this.isRemote = isRemote;
+            this.future = future;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        Bytes query() {
+            return query;
+        }
+
+        CompletableFuture<Bytes> future() {
+            return future;
+        }
+
+        private long cost() {
+            return (long) query.length() + QUERY_COST_BYTES;
+        }
+
         @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
         boolean isBarrier() {
             return query == BARRIER;
@@ -74,7 +123,7 @@ final class Reads {
     private record Batch(long id, long askedAtNanos, List<Read> reads) {
         boolean trustsLease() {
             for (Read read : reads) {
-                if (!read.trustsLease()) {
+                if (!read.trustsLease) {
                     return false;
                 }
             }
@@ -85,8 +134,11 @@ final class Reads {
     /** The state at this index contains every command whose future had completed before the given time. */
     private record Granted(long index, long askedAtNanos) {}
 
-    Reads(int countMax, Callbacks callbacks) {
+    Reads(int countMax, MemoryBudget budget, Callbacks callbacks) {
         this.countMax = countMax;
+        memory = new Prepaid(budget);
+        overdue = budget.open(MemoryBudget.Use.CLIENT_REQUESTS);
+        overdueBytesMax = budget.bytesMax(MemoryBudget.Use.CLIENT_REQUESTS) / 4;
         this.callbacks = callbacks;
     }
 
@@ -138,22 +190,43 @@ final class Reads {
         if (closed.isPresent()) {
             throw closed.get();
         }
-        if (count >= countMax) {
-            throw new ConsensusException.Overloaded(count + " queries are unanswered on this replica");
+        if (!read.isRemote) {
+            if (localCount >= countMax) {
+                throw new ConsensusException.Overloaded(localCount + " queries are unanswered on this replica");
+            } else if (!memory.tryTake(read.cost())) {
+                throw Prepaid.refusal();
+            }
+            localCount++;
+        } else if (overdue.heldBytes() > overdueBytesMax) {
+            throw new ConsensusException.Overloaded("the state machine does not reach the queries of clients");
         }
         count++;
         unanswered.add(read);
         isWatched = true;
     }
 
-    /** Reduces the number of queries on this replica. */
-    synchronized void leave(int queries) {
-        count -= queries;
+    /** Frees the place of a query that is answered or dropped. Calling it again has no effect. */
+    synchronized void leave(Read read) {
+        if (!read.hasLeft) {
+            forgetLastAnswer();
+            lastLeft = read;
+            read.hasLeft = true;
+            count--;
+            if (!read.isRemote) {
+                localCount--;
+                memory.giveBack(read.cost());
+            } else if (read.isOverdue) {
+                overdue.release(read.cost());
+            }
+        }
     }
 
-    /** Frees the place of a query that is answered or dropped. */
-    void leave(Read read) {
-        leave(1);
+    /** A query stays in {@code unanswered} until the next sweep. Its future would keep the answer in memory. */
+    private void forgetLastAnswer() {
+        if (lastLeft != null && lastLeft.future.isDone()) {
+            lastLeft.future = DONE;
+        }
+        lastLeft = null;
     }
 
     synchronized int count() {
@@ -171,7 +244,7 @@ final class Reads {
         if (isRefused || !waiting.isEmpty()) {
             return askedAtNanos;
         }
-        return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.get(0).deadlineNanos();
+        return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.get(0).deadlineNanos;
     }
 
     /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
@@ -231,7 +304,10 @@ final class Reads {
         }
     }
 
-    /** Fails queries whose deadline has passed. Returns whether any of them are on the apply lane. */
+    /**
+     * Fails queries whose deadline has passed, and drops cancelled ones. Returns whether any of them are on the apply
+     * lane.
+     */
     boolean expire(long nowNanos, Optional<PeerId> leader) {
         if (nowNanos < sweepAtNanos) {
             return false;
@@ -241,15 +317,31 @@ final class Reads {
         asked.forEach(batch -> expire(batch.reads(), nowNanos, leader));
         asked.removeIf(batch -> batch.reads().isEmpty());
         List<Read> late;
+        boolean hasCancelled = false;
         synchronized (this) {
-            unanswered.removeIf(read -> read.future().isDone());
+            if (lastLeft != null && lastLeft.future.isDone()) {
+                forgetLastAnswer();
+            }
+            for (Read read : unanswered) {
+                hasCancelled |= !read.hasLeft && read.future.isDone();
+            }
+            unanswered.removeIf(read -> read.future.isDone() && (read.hasLeft || read.isLate(nowNanos)));
             late = late(unanswered, nowNanos);
+            late.forEach(this::keepCounting);
         }
         if (late.isEmpty()) {
-            return false;
+            return hasCancelled;
         }
         fail(late, new ConsensusException.Overloaded("the state machine did not reach the query before its deadline"));
         return true;
+    }
+
+    /** {@link ClientServer} stops counting a query when it has failed. */
+    private void keepCounting(Read read) {
+        if (read.isRemote && !read.hasLeft && !read.isOverdue) {
+            read.isOverdue = true;
+            overdue.acquire(read.cost());
+        }
     }
 
     private static List<Read> late(List<Read> reads, long nowNanos) {
@@ -260,9 +352,14 @@ final class Reads {
 
     private void expire(List<Read> reads, long nowNanos, Optional<PeerId> leader) {
         List<Read> late = late(reads, nowNanos);
+        reads.removeIf(read -> {
+            boolean isOver = read.isLate(nowNanos) || read.future.isDone();
+            if (isOver) {
+                leave(read);
+            }
+            return isOver;
+        });
         if (!late.isEmpty()) {
-            reads.removeIf(read -> read.isLate(nowNanos));
-            leave(late.size());
             fail(late, new ConsensusException.NotLeader("no leader confirmed the query before its deadline", leader));
         }
     }
@@ -276,11 +373,14 @@ final class Reads {
             }
             all = List.copyOf(unanswered);
             unanswered.clear();
-            count -= arrived.size() + waiting.size();
+            memory.close();
+            overdue.close();
+            arrived.forEach(this::leave);
             arrived.clear();
         }
+        waiting.forEach(this::leave);
         waiting.clear();
-        asked.forEach(batch -> leave(batch.reads().size()));
+        asked.forEach(batch -> batch.reads().forEach(this::leave));
         asked.clear();
         fail(all, reason);
     }

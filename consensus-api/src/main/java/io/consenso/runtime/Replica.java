@@ -76,6 +76,7 @@ public final class Replica implements AutoCloseable {
     private final ApplyLane apply;
     private final Snapshots snapshots;
     private final ReplicaLoop<?> loop;
+    private final Optional<ClientServer> clients;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -145,23 +146,27 @@ public final class Replica implements AutoCloseable {
         Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
         state.requireRestored(ofSnapshot, setup.founders());
         state.requireFormerVoters(parts, ofSnapshot, setup.founders());
-        newest = restoreUnlessDamaged(store, newest);
-        if (newest.isPresent()) {
-            state.beginHistoryIfRestored(parts, newest.get().meta().index());
+        try {
+            newest = restoreUnlessDamaged(store, newest);
+            if (newest.isPresent()) {
+                state.beginHistoryIfRestored(parts, newest.get().meta().index());
+            }
+            FrameSender frames = new FrameSender(parts, state);
+            snapshots = Snapshots.of(parts, isWitness, store, frames, new FromSnapshots());
+            log = new ReplicaLog(parts, state, tail);
+            loop = new ReplicaLoop<>(
+                    parts, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
+        } catch (Throwable t) {
+            // The restored sessions draw from the budget.
+            apply.close();
+            throw t;
         }
-        FrameSender frames = new FrameSender(parts, state);
-        snapshots = Snapshots.of(parts, isWitness, store, frames, new FromSnapshots());
-        log = new ReplicaLog(parts, state, tail);
-        loop = new ReplicaLoop<>(
-                parts, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
         parts.host().started(loop::halt);
         parts.transport().subscribe(parts.group(), loop);
-        if (options.servesClients()) {
-            parts.transport()
-                    .subscribe(
-                            Transport.FROM_CLIENT + parts.group(),
-                            new ClientServer(parts, this, loop, requests.remote(), snapshots.server()));
-        }
+        clients = options.servesClients()
+                ? Optional.of(new ClientServer(parts, this, loop, requests.remote(), snapshots.server()))
+                : Optional.empty();
+        clients.ifPresent(server -> parts.transport().subscribe(Transport.FROM_CLIENT + parts.group(), server));
         loop.wake();
     }
 
@@ -195,7 +200,8 @@ public final class Replica implements AutoCloseable {
      * command may have been applied.
      *
      * <p>Works on every replica, which forwards the command to the leader. Commands from one thread are applied in the
-     * order of the calls. Only a witness refuses all commands and queries, with {@link ConsensusException.NotLeader}.
+     * order of the calls. A command whose future is cancelled may still be applied. Only a witness refuses all
+     * commands and queries, with {@link ConsensusException.NotLeader}.
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
         CompletableFuture<Bytes> future = new CompletableFuture<>();
@@ -246,17 +252,22 @@ public final class Replica implements AutoCloseable {
      * Calls {@link ReplicatedState#query} on this replica. A failed query has no effect, so it can always be retried.
      */
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        return query(query, mode, false);
+    }
+
+    /** @param isRemote whether {@link ClientServer} has admitted the query */
+    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, boolean isRemote) {
         CompletableFuture<Bytes> future = new CompletableFuture<>();
         if (isWitness) {
             future.completeExceptionally(witnessRefusal());
             return future;
         }
         if (mode.history().isPresent()) {
-            return parts.identity()
-                    .query(mode.history().get(), query, bytes -> query(bytes, ReadMode.atLeast(mode.indexMin())));
+            ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
+            return parts.identity().query(mode.history().get(), query, bytes -> query(bytes, atIndex, isRemote));
         }
         long now = parts.host().nanoTime();
-        Reads.Read read = new Reads.Read(query, mode.trustsLease(), future, deadline(now));
+        Reads.Read read = new Reads.Read(query, mode.trustsLease(), isRemote, future, deadline(now));
         try {
             OptionalLong index = requests.reads().knownIndex(mode, now);
             if (index.isPresent()) {
@@ -505,6 +516,7 @@ public final class Replica implements AutoCloseable {
         loop.close();
         apply.close();
         snapshots.close();
+        clients.ifPresent(ClientServer::close);
         parts.node().log().awaitWritten();
         parts.callbacks().close(wait);
         parts.host().closed();

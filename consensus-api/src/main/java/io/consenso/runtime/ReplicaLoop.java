@@ -25,17 +25,15 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -51,8 +49,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaLoop<M> implements Transport.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
-    private static final int INPUTS_PER_RUN = 256;
-    private static final long INBOX_BYTES_MAX = 128L << 20;
 
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
     private static final long CHANGE_CHECK_NANOS = Duration.ofMillis(20).toNanos();
@@ -82,10 +78,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private final SnapshotDemand demand;
     private final SnapshotSupplier supplier;
     private final StoredDamage damage;
+    private final Inbox inbox;
+    private final LogMemory memory;
+    private final ReadAhead readAhead;
 
-    private final Queue<Input> inbox = new ConcurrentLinkedQueue<>();
-    private final Queue<Input> taken = new ArrayDeque<>();
-    private final AtomicLong inboxBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong framesDropped = new AtomicLong();
     private Optional<SnapshotMeta> restored;
@@ -114,11 +110,6 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     /** The size of the entries received since the last poll. {@link LogTail} does not count them yet. */
     private long entryBytesReceived;
 
-    /** An input for the engine. Runs on the loop lane. */
-    private interface Input {
-        void run() throws Exception;
-    }
-
     /**
      * @param restored the snapshot that the state machine has restored
      * @throws IOException if the storage has damage that cannot be repaired
@@ -144,6 +135,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         codec = setup.engine().codec();
         notices = new CommitNotices<>(setup.engine(), frames);
         lane = parts.host().lightLane(parts.name() + "-loop");
+        MemoryBudget budget = parts.node().budget();
+        inbox = new Inbox(budget);
+        memory = new LogMemory(budget, log.tail(), this::wakeApart);
+        readAhead = new ReadAhead(log.tail(), parts.host().lane(parts.name() + "-read"), budget, this::wakeApart);
         founders = log.stored().founders();
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
@@ -154,7 +149,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 members.orElse(Membership.of(List.of(parts.self()))));
         engine = new IdleEngine<>(progress);
         ordering = new Ordering(parts, requests, setup.replication().newEntryMaker(this::execute));
-        forwarder = new Forwarder(parts, requests);
+        forwarder = new Forwarder(parts, requests, this::wakeApart);
         demand = new SnapshotDemand(parts.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
         supplier = new SnapshotSupplier(parts, setup, frames, apply, demand);
         damage = new StoredDamage(parts, setup, log, snapshots.store());
@@ -235,7 +230,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                             founders.orElseThrow(),
                             restored,
                             log.stored().engine(),
-                            log.tail(),
+                            readAhead,
                             parts.host().random(),
                             clock.time(parts.host().nanoTime())));
         }
@@ -336,16 +331,39 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         parts.node().addresses().received(from);
-        input(frame.length(), () -> receive(from, frame));
+        if (inbox.addFrame(frame.length(), () -> receive(from, frame))) {
+            wake();
+        } else if (!stopped) {
+            framesDropped.incrementAndGet();
+        }
     }
 
-    /** Adds valid commands of a remote client to the next entry, if this replica leads. Any thread. */
-    void order(CommandBlock block) {
-        input(block.size(), () -> {
-            if (progress.role() == Role.LEADER && !ordering.isFull()) {
-                ordering.add(block);
+    /**
+     * Adds valid commands of a remote client to the next entry, if this replica leads. Runs {@code release} when they
+     * do not wait any more. Any thread.
+     */
+    void order(CommandBlock block, Runnable release) {
+        inbox.add(new Inbox.Input() {
+            @Override
+            public void run() throws MalformedFrameException {
+                if (progress.role() == Role.LEADER) {
+                    ordering.addRemote(block, release);
+                } else {
+                    discard();
+                }
+            }
+
+            @Override
+            public void discard() {
+                release.run();
             }
         });
+        wake();
+    }
+
+    /** Counts a frame for which there was no room. Any thread. */
+    void dropped() {
+        framesDropped.incrementAndGet();
     }
 
     /** Counts an invalid frame. Any thread. */
@@ -456,13 +474,17 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             }
         });
         lane.close();
+        readAhead.close();
     }
 
     private void end(ConsensusException.Halted reason) {
         stopped = true;
         ended = true;
         parts.transport().unsubscribe(parts.group());
-        inbox.clear();
+        inbox.close();
+        ordering.clear();
+        memory.close();
+        readAhead.stop();
         clock.stop(parts.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
@@ -484,20 +506,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         apply.execute(atIndex, work, prepared -> input(() -> whenExecuted.accept(prepared)));
     }
 
-    /** Adds an input of this size, or drops it if too many bytes wait. */
-    private void input(int bytes, Input input) {
-        if (inboxBytes.addAndGet(bytes) > INBOX_BYTES_MAX) {
-            inboxBytes.addAndGet(-bytes);
-            framesDropped.incrementAndGet();
-            return;
-        }
-        input(() -> {
-            inboxBytes.addAndGet(-bytes);
-            input.run();
-        });
-    }
-
-    private void input(Input input) {
+    private void input(Inbox.Input input) {
         if (!stopped) {
             inbox.add(input);
             wake();
@@ -512,18 +521,17 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         try {
             endRepair();
             takeInputs();
+            readAhead.beginRun();
             long now = parts.host().nanoTime();
             engine.tick(clock.time(now));
-            while (!taken.isEmpty()) {
-                taken.remove().run();
-            }
+            inbox.runTaken();
             lag.report(engine, now);
             demand.serveStorage(engine, handedToApply);
             awaitsIdentity = false;
             if (mayPropose() && !log.tail().isFullWith(0)) {
                 awaitsIdentity = !proposeVersionAndIdentity();
                 if (!awaitsIdentity) {
-                    ordering.propose(engine, progress.commitIndex());
+                    proposeCommands(now);
                     supplier.extendLog(engine, ordering, log.tail().lastIndex());
                 }
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
@@ -537,6 +545,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             transfer.start(engine, progress, now);
             requests.reads().ask(engine, space.isEnoughEverywhere(), now);
             process(engine.poll(), now);
+            readAhead.endRun();
         } catch (UncheckedIOException e) {
             repairOrHalt(e);
         } catch (Throwable t) {
@@ -545,6 +554,18 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         if (!inbox.isEmpty()) {
             wake();
+        }
+    }
+
+    private void proposeCommands(long now) throws MalformedFrameException {
+        if (memory.reserveOrWait(ordering.nextBytes())) {
+            ordering.propose(engine, progress.commitIndex());
+            return;
+        }
+        long longAgo = now - setup.engine().electionTimeout().toNanos();
+        if (memory.mustProbe(parts.node().log().isWritingSince(longAgo))) {
+            ordering.propose(
+                    engine, EntryCodec.encode(setup.replication().style(), apply.version(), Optional.empty(), 0));
         }
     }
 
@@ -580,11 +601,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      */
     private void takeInputs() {
         requests.reads().take();
-        Input input = inbox.poll();
-        while (input != null) {
-            taken.add(input);
-            input = taken.size() < INPUTS_PER_RUN ? inbox.poll() : null;
-        }
+        inbox.take();
     }
 
     /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
@@ -628,8 +645,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (sleep.isAsleep()) {
             log.tail().release();
         } else {
-            log.tail().applied(apply.applied().index());
+            memory.applied(apply.applied().index());
         }
+        memory.settle();
         long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
         armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
         isProcessing = false;
@@ -688,6 +706,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
         if (ordering.follow(ready.persist().entries(), progress)
                 && mayPropose()
+                && !memory.isWaiting()
                 && !log.tail().isFullWith(0)) {
             wake();
         }
@@ -789,16 +808,19 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      */
     private void receive(PeerId from, M message) {
         List<Entry> entries = setup.engine().entries(message);
-        if (space.drops(entries) || space.drops(setup.engine().requestedEntries(message))) {
+        List<Entry> requested = setup.engine().requestedEntries(message);
+        if (space.drops(entries) || space.drops(requested)) {
             framesDropped.incrementAndGet();
             return;
         }
-        if (!entries.isEmpty()) {
-            if (log.tail().isFullWith(entryBytesReceived)) {
+        if (!entries.isEmpty() || !requested.isEmpty()) {
+            long bytes = Entry.sizeOf(entries);
+            if ((bytes > 0 && log.tail().isFullWith(entryBytesReceived))
+                    || !memory.tryReserve(bytes + Entry.sizeOf(requested))) {
                 framesDropped.incrementAndGet();
                 return;
             }
-            entryBytesReceived += Entry.sizeOf(entries);
+            entryBytesReceived += bytes;
         }
         engine.receive(from, message);
     }
@@ -860,16 +882,26 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (request.hasNeed()) {
             supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
         } else {
-            snapshots.server().onRequest(from, request);
+            withChunk(
+                    Math.min(request.getBytesMax(), parts.options().snapshotChunkBytes()),
+                    release -> snapshots.server().onRequest(from, request, release));
         }
     }
 
     private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
         if (!SnapshotSearch.isAnswer(chunk.header())) {
-            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+            withChunk(chunk.rest().length(), release -> {
+                snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+                snapshots.transfer().afterChunks(release);
+            });
         } else if (repair != null) {
             repair.onAnswer(from, chunk.header());
         }
+    }
+
+    /** Handles a chunk if the budget has room for it. Otherwise it is requested again. */
+    private void withChunk(int length, Consumer<Runnable> handle) {
+        inbox.holdChunk(length).ifPresentOrElse(handle, framesDropped::incrementAndGet);
     }
 
     private void onStopNotice(PeerId from, LogEnd notice, long now) {

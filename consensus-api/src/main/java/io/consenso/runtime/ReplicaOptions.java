@@ -6,7 +6,10 @@ import io.consenso.PeerId;
 import java.time.Duration;
 import java.util.List;
 
-/** Limits, deadlines, snapshot triggers and the supported version of a {@link Replica}. */
+/**
+ * Limits, deadlines, snapshot triggers and the supported version of a {@link Replica}. The memory budget of {@link
+ * NodeOptions} applies in addition.
+ */
 public final class ReplicaOptions {
     private final Builder set;
 

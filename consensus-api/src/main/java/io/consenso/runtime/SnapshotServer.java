@@ -108,12 +108,12 @@ final class SnapshotServer {
         return served.values().stream();
     }
 
-    void onRequest(PeerId from, SnapshotRequest request) {
-        onRequest(
-                from,
-                request,
-                (chunk, data) ->
-                        sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk), data)));
+    /** Sends a chunk to a member. Runs the task when the chunk goes to the transport. */
+    void onRequest(PeerId from, SnapshotRequest request, Runnable whenSent) {
+        onRequest(from, request, (chunk, data) -> {
+            whenSent.run();
+            sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk), data));
+        });
     }
 
     /** Reads a chunk as soon as the limit allows it. Any thread. */

@@ -45,4 +45,16 @@ public interface LogView {
      * range contains any.
      */
     List<Entry> entries(long from, long toExclusive, long bytesMax);
+
+    /**
+     * Returns the index up to which (exclusive) an engine can read the entries from this index on without waiting for
+     * the disk, or {@link Long#MAX_VALUE} if it can read all. If that is none, the runtime reads about {@code bytesMax}
+     * bytes in the background, and then ticks and polls the engine. So ask again in each poll, and use the entries at
+     * once. By default, all can be read.
+     *
+     * @param bytesMax {@link Long#MAX_VALUE} if the engine needs all entries up to the end of the log together
+     */
+    default long load(long from, long bytesMax) {
+        return Long.MAX_VALUE;
+    }
 }

@@ -240,10 +240,23 @@ public final class MemoryBudget {
             return true;
         }
 
+        void addWaiter(Account account, long bytes, Runnable whenGranted) {
+            if (account.granted == null) {
+                refused();
+            }
+            account.wanted = bytes;
+            account.granted = whenGranted;
+            boolean isModest = account.held + bytes <= MODEST_BYTES;
+            (isModest ? otherWaiters : modestWaiters).remove(account);
+            (isModest ? modestWaiters : otherWaiters).add(account);
+        }
+
         void forget(Account account) {
             account.granted = null;
-            modestWaiters.remove(account);
-            otherWaiters.remove(account);
+            if (!modestWaiters.isEmpty() || !otherWaiters.isEmpty()) {
+                modestWaiters.remove(account);
+                otherWaiters.remove(account);
+            }
         }
     }
 
@@ -281,22 +294,20 @@ public final class MemoryBudget {
         }
 
         /**
-         * Takes the bytes and returns true, or waits for them and returns false. A later call replaces the wait.
+         * Takes the bytes and returns true, or waits for them and returns false. A later call replaces the wait,
+         * and keeps its place.
          *
          * @param whenGranted runs when the bytes have been taken after a wait, on the thread that released memory. That
          *     thread may hold locks, so it must only schedule work, and must not throw
          */
         public boolean acquireOrWait(long bytes, Runnable whenGranted) {
             synchronized (share) {
-                if (granted != null) {
+                if (hasRoom(bytes)) {
                     share.forget(this);
-                }
-                if (tryAcquire(bytes)) {
+                    share.add(this, bytes);
                     return true;
                 } else if (!isClosed) {
-                    wanted = bytes;
-                    granted = whenGranted;
-                    (held + bytes <= MODEST_BYTES ? share.modestWaiters : share.otherWaiters).add(this);
+                    share.addWaiter(this, bytes, whenGranted);
                 }
                 return false;
             }
@@ -327,7 +338,14 @@ public final class MemoryBudget {
                 share.add(this, -bytes);
                 served = share.serveWaiters(this);
             }
-            served.forEach(Runnable::run);
+            run(served);
+        }
+
+        /** Allocates nothing, because memory is also released after an allocation has failed. */
+        private static void run(List<Runnable> served) {
+            for (int i = 0; i < served.size(); i++) {
+                served.get(i).run();
+            }
         }
 
         /** Returns the bytes that this account holds. */
@@ -345,7 +363,7 @@ public final class MemoryBudget {
                 share.add(this, -held);
                 served = share.serveWaiters(this);
             }
-            served.forEach(Runnable::run);
+            run(served);
         }
     }
 }

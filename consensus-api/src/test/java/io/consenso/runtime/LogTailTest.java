@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
 import io.consenso.spi.Log;
+import io.consenso.spi.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -84,7 +86,7 @@ final class LogTailTest {
         for (LogTail tail : List.of(first, second)) {
             tail.append(1, three);
             tail.persisted(1);
-            tail.applied(2);
+            tail.applied(2, Long.MAX_VALUE);
         }
 
         assertThat(nodeBytes).hasValue(4 * size);
@@ -130,6 +132,72 @@ final class LogTailTest {
                 assertThat(tail.epochAt(i)).as(seed).isEqualTo(model.epochAt(i));
             }
             assertThat(readAll(tail)).as(seed).isEqualTo(readAll(model));
+        }
+    }
+
+    /** The log changes while a read is in progress, and between its end and the next run. */
+    @Test
+    void readingAheadGivesTheEntriesOfTheModelWithoutTheDisk() {
+        int served = 0;
+        for (int seed = 0; seed < 100; seed++) {
+            served += compareReadAhead(new Random(seed), "seed " + seed);
+        }
+        assertThat(served).isGreaterThan(1_000);
+    }
+
+    private static int compareReadAhead(Random random, String seed) {
+        MapLog disk = new MapLog();
+        LogTail tail = new LogTail(disk, 100, 1 << 20, new AtomicLong());
+        QueueLane lane = new QueueLane();
+        MemoryBudget budget = MemoryBudget.of(1 << 20);
+        ReadAhead ahead = new ReadAhead(tail, lane, budget, () -> {});
+        int served = 0;
+        long from = 1;
+        for (long batch = 1; batch < 200; batch++) {
+            if (random.nextBoolean()) {
+                lane.close();
+            }
+            Log.Batch change = randomChange(random, disk);
+            tail.append(batch, change);
+            disk.apply(change);
+            tail.persisted(batch);
+            ahead.beginRun();
+            from = Math.max(from, disk.firstIndex());
+            int readsBefore = disk.reads;
+            long until = ahead.load(from, 300);
+            if (until > from) {
+                List<Entry> entries = ahead.entries(from, until, 1 << 20);
+                assertThat(disk.reads).as(seed).isEqualTo(readsBefore);
+                assertThat(entries).as(seed).isEqualTo(disk.entries(from, until, 1 << 20));
+                served += tail.isInMemory(from) ? 0 : 1;
+                from = disk.lastIndex() - random.nextInt(14);
+            }
+            ahead.endRun();
+        }
+        ahead.stop();
+        assertThat(budget.usedBytes()).isZero();
+        return served;
+    }
+
+    /** Runs its tasks when it is closed, and stays usable. */
+    private static final class QueueLane implements Host.Lane {
+        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public void after(long delayNanos, Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
         }
     }
 
@@ -192,6 +260,7 @@ final class LogTailTest {
         private final TreeMap<Long, Entry> entries = new TreeMap<>();
         private final Set<Long> damaged = new HashSet<>();
         private LogPosition floor = LogPosition.ZERO;
+        private int reads;
 
         void apply(Batch batch) {
             batch.truncateFrom().ifPresent(from -> entries.tailMap(from).clear());
@@ -231,6 +300,7 @@ final class LogTailTest {
 
         @Override
         public List<Entry> entries(long from, long toExclusive, long bytesMax) {
+            reads++;
             List<Entry> found = new ArrayList<>();
             long bytes = 0;
             for (Map.Entry<Long, Entry> e :

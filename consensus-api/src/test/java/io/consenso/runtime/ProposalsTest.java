@@ -10,6 +10,7 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.runtime.LocalRequests.Wake;
 import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -229,7 +230,7 @@ final class ProposalsTest {
     private static Proposals newProposals(int countMax, long bytesMax) {
         Callbacks callbacks = new Callbacks("test", Host.system(), List.of());
         callbacks.close();
-        return new Proposals(countMax, bytesMax, callbacks);
+        return new Proposals(countMax, bytesMax, MemoryBudget.of(1L << 30), callbacks);
     }
 
     private static List<Reply> replies(Bytes... replies) {

@@ -32,7 +32,7 @@ final class Acceptor {
     /** The batch for which the last report of votes waits. */
     private long reportBatch;
 
-    /** The newest request that has arrived while a report was waiting for the disk. */
+    /** The newest request that has arrived while a report or its records were waiting for the disk. */
     private Optional<Request> postponed = Optional.empty();
 
     private record Request(PeerId from, Prepare prepare) {}
@@ -81,6 +81,10 @@ final class Acceptor {
             return;
         }
         Request request = postponed.get();
+        if (request.prepare().ballot() == node.promised()
+                && !node.records().loadAll(Math.max(request.prepare().from(), node.chosen() + 1))) {
+            return;
+        }
         postponed = Optional.empty();
         if (request.prepare().ballot() == node.promised()) {
             reportBatch = node.lastBatchWithPromise();

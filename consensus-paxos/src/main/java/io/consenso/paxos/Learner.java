@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,12 @@ final class Learner {
     private long watermark;
     private Optional<PeerId> leader = Optional.empty();
     private Optional<Fetch> fetch = Optional.empty();
+
+    /** The last request of each peer whose values are being read from the disk. */
+    private final Map<PeerId, LearnRequest> unanswered = new LinkedHashMap<>();
+
+    /** Chosen values whose records are being read from the disk. */
+    private final List<Entry> uncompared = new ArrayList<>();
 
     private final LearnWindow window;
     private final CatchUpPace pace;
@@ -148,6 +155,7 @@ final class Learner {
     /** Handles the loss of a peer's storage. The peer no longer knows any value and no longer has a snapshot. */
     void forgotten(PeerId peer) {
         chosenAt.remove(peer);
+        unanswered.remove(peer);
         chosenElsewhere = highestKnown();
         fetch = fetch.filter(wanted -> !wanted.from().equals(peer));
         disconnected(peer);
@@ -162,10 +170,14 @@ final class Learner {
 
     /**
      * Requests missing slots from a peer. It waits for a short time first, because the values may only be late. It
-     * sends the next request only after it has stored the last answer. The runtime drops no answers, so nothing else
-     * limits how much data waits for the disk.
+     * sends the next request only after it has stored the last answer. The runtime does not limit answers by {@code
+     * unsyncedBytesMax}.
      */
     void beforePoll() {
+        if (!unanswered.isEmpty() || !uncompared.isEmpty()) {
+            uncompared.removeIf(this::tryCompare);
+            new LinkedHashMap<>(unanswered).forEach(this::onLearnRequest);
+        }
         if (isStoring()) {
             return;
         }
@@ -308,15 +320,28 @@ final class Learner {
             learnedBatch = node.nextBatch();
             // A replica with a record of a ballot must have promised this ballot.
             node.promise(Math.max(node.promised(), entry.epoch()));
-        } else {
-            Entry held = node.records().at(slot).orElseThrow();
-            Entry sent = held.kind() == Entry.Kind.OMITTED ? entry.forWitness() : entry;
-            InvariantViolation.check(
-                    held.kind() == sent.kind() && held.payload().equals(sent.payload()),
-                    () -> "the chosen value of slot " + slot + " differs from the record of the later ballot "
-                            + Ballot.toString(held.epoch()));
+        } else if (!tryCompare(entry)) {
+            uncompared.add(entry);
         }
         ahead.add(slot);
+    }
+
+    /** Checks that the record of a later ballot has the chosen value. Returns false while the record is being read. */
+    private boolean tryCompare(Entry entry) {
+        long slot = entry.index();
+        if (slot <= node.records().floor().index()) {
+            return true;
+        }
+        if (node.records().load(slot, 1) <= slot) {
+            return false;
+        }
+        Entry held = node.records().at(slot).orElseThrow();
+        Entry sent = held.kind() == Entry.Kind.OMITTED ? entry.forWitness() : entry;
+        InvariantViolation.check(
+                held.kind() == sent.kind() && held.payload().equals(sent.payload()),
+                () -> "the chosen value of slot " + slot + " differs from the record of the later ballot "
+                        + Ballot.toString(held.epoch()));
+        return true;
     }
 
     private void answered(PeerId from, long chosenThere) {
@@ -400,6 +425,7 @@ final class Learner {
      * leader decides how much a witness may know. A witness itself cannot answer.
      */
     void onLearnRequest(PeerId from, LearnRequest request) {
+        unanswered.remove(from);
         if (node.isWitness(node.self())) {
             return;
         }
@@ -416,12 +442,18 @@ final class Learner {
         List<Run> same = same(request, last);
         List<Entry> entries = new ArrayList<>();
         long budget = Math.max(request.bytesMax(), 1);
+        long lacking = firstLacking(request, same);
+        long loaded = lacking > last ? last : Math.min(last, node.records().load(lacking, budget) - 1);
+        if (lacking <= last && loaded < lacking) {
+            unanswered.put(from, request);
+            return;
+        }
         long next = request.first();
         for (Run run : same) {
-            budget = addEntries(entries, next, run.first() - 1, budget);
+            budget = addEntries(entries, next, Math.min(loaded, run.first() - 1), budget);
             next = run.last() + 1;
         }
-        addEntries(entries, next, last, budget);
+        addEntries(entries, next, loaded, budget);
         List<Entry> sent = isWitness ? entries.stream().map(Entry::forWitness).toList() : entries;
         Iterator<List<Entry>> messages =
                 EntryLists.split(sent, node.options().entriesBytesMax()).iterator();
@@ -431,6 +463,15 @@ final class Learner {
             node.send(from, new LearnReply(told, sameLeft, message, messages.hasNext()));
             sameLeft = List.of();
         }
+    }
+
+    /** Returns the first requested slot whose value the peer does not have. */
+    private static long firstLacking(LearnRequest request, List<Run> same) {
+        long slot = request.first();
+        for (Run run : same) {
+            slot = run.first() == slot ? run.last() + 1 : slot;
+        }
+        return slot;
     }
 
     /**

@@ -83,6 +83,7 @@ final class Preparing extends Phase {
     }
 
     void tick() {
+        addOwnPromise();
         if (node().now() < askAgainAt) {
             return;
         }
@@ -104,7 +105,13 @@ final class Preparing extends Phase {
 
     @Override
     void persisted() {
-        if (node().isPromiseDurable() && !promises.from().contains(node().self())) {
+        addOwnPromise();
+    }
+
+    private void addOwnPromise() {
+        if (node().isPromiseDurable()
+                && !promises.from().contains(node().self())
+                && node().records().loadAll(promises.first())) {
             promises.complete(
                     node().self(),
                     node().chosen(),

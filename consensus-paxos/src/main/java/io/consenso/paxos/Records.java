@@ -35,8 +35,8 @@ final class Records {
      */
     private final TreeSet<Long> unreadable = new TreeSet<>();
 
-    /** The slots of all records that change the members, above the snapshot that was there at the start. */
-    private final TreeSet<Long> memberships = new TreeSet<>();
+    /** All records that change the members, above the snapshot that was there at the start. */
+    private final TreeMap<Long, Entry> memberships = new TreeMap<>();
 
     private final TreeMap<Long, Entry> fresh = new TreeMap<>();
     private LogPosition floor;
@@ -81,7 +81,7 @@ final class Records {
 
     private void noteKind(Entry entry) {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
-            memberships.add(entry.index());
+            memberships.put(entry.index(), entry);
         } else if (!memberships.isEmpty()) {
             memberships.remove(entry.index());
         }
@@ -92,14 +92,12 @@ final class Records {
         if (memberships.isEmpty() || from > to) {
             return List.of();
         }
-        return memberships.subSet(from, true, to, true).stream()
-                .flatMap(slot -> at(slot).stream())
-                .toList();
+        return List.copyOf(memberships.subMap(from, true, to, true).values());
     }
 
     /** Returns whether a record above the slot changes the members. */
     boolean hasMembershipAfter(long slot) {
-        return !memberships.isEmpty() && memberships.last() > slot;
+        return !memberships.isEmpty() && memberships.lastKey() > slot;
     }
 
     /** Returns the last compacted position. Up to here, a snapshot replaces the records. */
@@ -146,6 +144,19 @@ final class Records {
         }
         Entry entry = fresh.get(slot);
         return entry != null ? entry.epoch() : stored.epochAt(slot).orElse(Ballot.ZERO);
+    }
+
+    /**
+     * Returns up to which slot (exclusive) the records from a slot on need no disk; see {@link LogView#load}. Only this
+     * class can read around unreadable records, so it waits for the disk while there are any.
+     */
+    long load(long from, long bytesMax) {
+        return unreadable.isEmpty() ? stored.load(Math.max(from, floor.index() + 1), bytesMax) : Long.MAX_VALUE;
+    }
+
+    /** Returns whether all records from a slot on can be read without the disk. If not, ask again in each poll. */
+    boolean loadAll(long from) {
+        return load(from, Long.MAX_VALUE) == Long.MAX_VALUE;
     }
 
     Optional<Entry> at(long slot) {
@@ -243,7 +254,7 @@ final class Records {
         compactTo = Optional.of(position);
         fresh.headMap(position.index(), true).clear();
         unreadable.headSet(position.index(), true).clear();
-        memberships.headSet(position.index(), true).clear();
+        memberships.headMap(position.index(), true).clear();
         last = Math.max(last, position.index());
     }
 

@@ -125,11 +125,29 @@ final class RaftLog {
         return low;
     }
 
+    /** Returns up to which index (exclusive) the entries from an index on need no disk; see {@link LogView#load}. */
+    long load(long from, long bytesMax) {
+        return from > storedLast() ? Long.MAX_VALUE : stored.load(from, bytesMax);
+    }
+
+    /**
+     * Returns entries like {@link #entriesFrom}, but does not wait for the disk. Returns an empty list while the entry at
+     * the index is being read.
+     */
+    List<Entry> loadedFrom(long from, long bytesMax) {
+        long until = load(from, bytesMax);
+        return until <= from ? List.of() : entriesFrom(from, until, bytesMax);
+    }
+
     /**
      * Returns consecutive entries from an index on: as many as fit into {@code bytesMax}, and at least one. Returns an
      * empty list if the index is after the end of the log.
      */
     List<Entry> entriesFrom(long from, long bytesMax) {
+        return entriesFrom(from, Long.MAX_VALUE, bytesMax);
+    }
+
+    private List<Entry> entriesFrom(long from, long storedUntil, long bytesMax) {
         InvariantViolation.check(from > floor.index(), () -> "entry " + from + " is compacted");
         if (from > lastIndex) {
             return List.of();
@@ -138,7 +156,7 @@ final class RaftLog {
         if (from >= freshFirst) {
             return takeWithin(bytesMax, fresh.subList((int) (from - freshFirst), fresh.size()), List.of());
         }
-        List<Entry> head = stored.entries(from, freshFirst, bytesMax);
+        List<Entry> head = stored.entries(from, Math.min(storedUntil, freshFirst), bytesMax);
         checkConsecutive(head, from);
         if (fresh.isEmpty() || from + head.size() < freshFirst) {
             return head;

@@ -172,8 +172,9 @@ final class Replication {
         } else if (peer.mayAppend(last) && !node.quorum().others().contains(peer.peer())) {
             replicateInSteps(peer, last);
         } else {
-            while (peer.mayAppend(last)) {
-                appendNext(peer, last, node.options().entriesBytesMax());
+            boolean isLoaded = true;
+            while (isLoaded && peer.mayAppend(last)) {
+                isLoaded = !appendNext(peer, last, node.options().entriesBytesMax()).isEmpty();
             }
         }
     }
@@ -181,7 +182,12 @@ final class Replication {
     private void replicateInSteps(PeerProgress peer, long last) {
         CatchUpPace pace = peer.pace();
         if (pace.tryBeginStep(node.log().lastIndex(), node.now())) {
-            while (peer.mayAppend(last) && pace.leftBytes() > 0) {
+            long until = node.log().load(peer.next(), Math.min(pace.leftBytes(), node.options().inFlightBytesMax()));
+            if (until <= peer.next()) {
+                // The runtime polls when it has read the entries. The step then begins again.
+                return;
+            }
+            while (peer.mayAppend(last) && pace.leftBytes() > 0 && peer.next() < until) {
                 long bytesMax = Math.min(pace.leftBytes(), node.options().entriesBytesMax());
                 pace.transferred(appendNext(peer, last, bytesMax));
             }
@@ -191,9 +197,12 @@ final class Replication {
         }
     }
 
-    /** Sends one message with the next entries up to index {@code last}, and returns them. */
+    /** Sends one message with the next entries up to index {@code last}, and returns them. Sends none while they are read. */
     private List<Entry> appendNext(PeerProgress peer, long last, long bytesMax) {
-        List<Entry> entries = node.log().entriesFrom(peer.next(), bytesMax);
+        List<Entry> entries = node.log().loadedFrom(peer.next(), bytesMax);
+        if (entries.isEmpty()) {
+            return entries;
+        }
         long wanted = Math.min(peer.lastWanted(), last) - peer.next() + 1;
         List<Entry> sent = wanted < entries.size() ? entries.subList(0, (int) wanted) : entries;
         append(peer, peer.isWitness() ? sent.stream().map(Entry::forWitness).toList() : sent);

@@ -4,8 +4,8 @@ package io.consenso.testkit;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.ConsensusException.Rejected;
 import io.consenso.StateMachine;
+import io.consenso.testkit.history.History;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +22,10 @@ record Answer(String asked, String text) {
         String asked = "command " + position + " (" + show(command.payload()) + ")";
         try {
             return new Answer(asked, show(machine.apply(command)));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return new Answer(
                     asked,
-                    THROWS + show(Bytes.ofUtf8(String.valueOf(Rejected.by(e).getMessage()))));
+                    THROWS + show(Bytes.ofUtf8(String.valueOf(History.rejectedBy(e).getMessage()))));
         }
     }
 
@@ -39,7 +39,7 @@ record Answer(String asked, String text) {
         String asked = "the query (" + show(query) + ") after command " + position;
         try {
             return new Answer(asked, show(machine.query(query)));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return new Answer(asked, THROWS + e.getClass().getName());
         }
     }

@@ -7,8 +7,8 @@ import io.consenso.spi.Entry;
 import java.util.List;
 
 /**
- * Limits how fast a member without a vote receives the log. The sender reads old entries from its disk and handles no
- * commands meanwhile, so it must do this in short steps.
+ * Limits how fast a member without a vote receives the log. Old entries compete with commands for the sender's disk,
+ * loop lane and network, so they are sent in short steps.
  *
  * <p>The limit is 32 MiB per second plus twice the speed at which the log grows. So the member always gains on the log.
  */

@@ -4,7 +4,6 @@ package io.consenso.testkit.history;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
@@ -70,7 +69,7 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
     private Step<State> query(State state, Bytes asked) {
         try {
             return Step.of(state, machine.query(asked));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return new Step<>(state, Optional.empty());
         }
     }
@@ -80,8 +79,8 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
         Bytes reply;
         try {
             reply = apply(operation, index);
-        } catch (RuntimeException e) {
-            reply = History.rejection(Rejected.by(e));
+        } catch (Exception e) {
+            reply = History.rejection(History.rejectedBy(e));
         }
         current = new State(capture(), index);
         return Step.of(current, reply);

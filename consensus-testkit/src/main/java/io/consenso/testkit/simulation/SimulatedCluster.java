@@ -13,6 +13,7 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
@@ -51,6 +52,10 @@ import java.util.stream.IntStream;
  * @param <S> the state machine, of any style of replication
  */
 public final class SimulatedCluster<S extends ReplicatedState> extends SimulatedGroup<Replica> {
+    /** A run must not depend on the heap of the JVM. */
+    private static final NodeOptions DEFAULT_NODE_OPTIONS =
+            NodeOptions.builder().memoryBytesMax(4L << 30).build();
+
     private final Function<PeerId, S> newMachine;
     private final Map<PeerId, S> machines = new HashMap<>();
     private final Map<PeerId, Throwable> halted = new LinkedHashMap<>();
@@ -61,6 +66,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     private final List<Function<PeerId, ReplicaListener>> listeners = new ArrayList<>();
     private Function<PeerId, ? extends EngineFactory<?>> engines;
     private Function<PeerId, ReplicaOptions> options = peer -> ReplicaOptions.defaults();
+    private NodeOptions nodeOptions = DEFAULT_NODE_OPTIONS;
     private Function<PeerId, ? extends Collection<PeerId>> voters;
     private Optional<EngineFactory<?>> wrongEngine = Optional.empty();
     private List<PeerId> formWithout = List.of();
@@ -112,6 +118,15 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     /** As {@link #options(ReplicaOptions)}, but different for each member. */
     public SimulatedCluster<S> options(Function<PeerId, ReplicaOptions> boundsOf) {
         options = boundsOf;
+        return this;
+    }
+
+    /**
+     * Sets the options of nodes that start from now on. Set the same for all groups on these nodes. Default: a memory
+     * budget of 4 GiB.
+     */
+    public SimulatedCluster<S> nodeOptions(NodeOptions limits) {
+        nodeOptions = limits;
         return this;
     }
 
@@ -405,6 +420,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         Replica.Builder builder = node.runtime(() -> Node.start(
                         transports.apply(node, node.transport()),
                         self -> storages.apply(node, node.storage()),
+                        nodeOptions,
                         hosts.apply(node, node.host())))
                 .replica(name())
                 .voters(founders)

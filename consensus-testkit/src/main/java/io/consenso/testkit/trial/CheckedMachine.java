@@ -4,7 +4,6 @@ package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
@@ -87,8 +86,8 @@ final class CheckedMachine<S extends ReplicatedState> {
             Bytes reply = application.get();
             note(command, operation, reply);
             return reply;
-        } catch (RuntimeException e) {
-            note(command, operation, History.rejection(Rejected.by(e)));
+        } catch (Exception e) {
+            note(command, operation, History.rejection(History.rejectedBy(e)));
             throw e;
         }
     }

@@ -129,6 +129,11 @@ record Environment(
         return options.unsyncedBytesMax() + 16 * limits.bytesMax() + ENTRY_BYTES;
     }
 
+    /** Returns the maximum size of an entry. Except in the active style, entries contain replies of any length. */
+    long entryBytesMax(boolean isActive) {
+        return hasSmallLimits() && isActive ? ENTRY_BYTES : BYTES_MAX;
+    }
+
     /** Uses round trips of 10 to 800 ms, 256 kbit/s to 100 Mbit/s, and suitable timeouts. */
     private Environment withSlowLinks(RandomGenerator random) {
         long roundTripMillis = random.nextLong(10, 801);

@@ -77,6 +77,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private final GroupChecks<S> first;
 
     private final SimulatedCluster<ReplicatedState> cluster;
+    private final BudgetCheck budgets;
     private final long startedNanos = System.nanoTime();
     private boolean formsWithoutLate;
 
@@ -115,6 +116,8 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                     Load.LIGHT,
                     (engine, machines) -> cluster.furtherGroup(name, engine, machines)));
         }
+        budgets = new BudgetCheck(
+                trial, nodes, environment, groups.stream().map(GroupChecks::cluster).toList());
     }
 
     private boolean letsNodesLeave() {
@@ -156,6 +159,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         start();
         groups.forEach(group -> watchTraffic(group.cluster().name(), 0));
         groups.forEach(GroupChecks::watchDeadlines);
+        budgets.watch();
         if (environment.hasLongReplies()) {
             watchSnapshots();
         }
@@ -172,7 +176,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         logsCommandsOnceAfterALoss();
         first.requireNone(traffic.excessRepetitions());
         rests();
+        budgets.requireIdle(first.timeToCatchUp());
         closes();
+        budgets.requireEmpty();
         groups.forEach(GroupChecks::requireRightHistory);
         return report();
     }
@@ -604,6 +610,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.put(
                 "long replies",
                 environment.hasLongReplies() ? (long) first.group().agreement().size() : 0);
+        effects.put("runs that exhaust a budget", budgets.wasExhausted() ? 1L : 0L);
         effects.put("replica sleeps", traffic.slept());
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) faults().wiped().size());

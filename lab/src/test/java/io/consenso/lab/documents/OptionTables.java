@@ -12,6 +12,7 @@ import io.consenso.coordination.agreement.Rounds;
 import io.consenso.coordination.detector.FailureDetector;
 import io.consenso.coordination.detector.HeartbeatDetector;
 import io.consenso.lab.documents.Page.Row;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
 import java.lang.reflect.Method;
@@ -44,6 +45,8 @@ final class OptionTables {
             entry("true", true),
             entry("false", false),
             entry("unlimited", Long.MAX_VALUE),
+            entry("a third of the heap", Runtime.getRuntime().maxMemory() / 3),
+            entry("below the limit of open files", NodeOptions.defaults().connectionsMax()),
             entry("own address", OWN_ADDRESS),
             entry("HeartbeatDetector", (Supplier<FailureDetector>) () -> new HeartbeatDetector(Duration.ofSeconds(1))),
             entry("minimum()", Aggregation.minimum()),
@@ -88,14 +91,29 @@ final class OptionTables {
                         && !method.isAnnotationPresent(Deprecated.class));
     }
 
-    /** Throws if a setter is overloaded, because a row could then describe only one of them. */
+    /**
+     * Throws if a setter is overloaded, because a row could then describe only one of them. An overload that takes the
+     * same value as text does not count.
+     */
     private static Map<String, Setter> setters(Object options) {
         Class<?> type = options.getClass();
         return Stream.concat(Stream.of(type), Stream.of(type.getClasses()).filter(OptionTables::isBuilder))
                 .flatMap(owner -> settersOf(owner).stream())
                 .collect(toMap(
                         method -> type.getSimpleName() + "." + method.getName(),
-                        method -> new Setter(options, method)));
+                        method -> new Setter(options, method),
+                        OptionTables::withoutText));
+    }
+
+    private static Setter withoutText(Setter one, Setter other) {
+        if (takesText(one) == takesText(other)) {
+            throw new IllegalStateException(one.method() + " is overloaded");
+        }
+        return takesText(one) ? other : one;
+    }
+
+    private static boolean takesText(Setter setter) {
+        return List.of(setter.method().getParameterTypes()).equals(List.of(String.class));
     }
 
     private static boolean isBuilder(Class<?> type) {

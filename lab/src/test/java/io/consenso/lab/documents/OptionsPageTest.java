@@ -22,8 +22,10 @@ import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.lab.documents.Page.Row;
 import io.consenso.paxos.PaxosOptions;
 import io.consenso.raft.RaftOptions;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.MemoryBudget;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.simulation.DiskOptions;
@@ -49,6 +51,7 @@ class OptionsPageTest {
     private static final Page OPTIONS = Page.read("docs/options.md");
     private static final Page LIMITS = Page.read("docs/limits.md");
     private static final List<Object> DEFAULTS = List.of(
+            NodeOptions.defaults(),
             ReplicaOptions.defaults(),
             RaftOptions.defaults(),
             PaxosOptions.defaults(),
@@ -133,6 +136,17 @@ class OptionsPageTest {
                                 .contains(limit.cell("limit").split("; ", -1))));
     }
 
+    @Test
+    void theSharesAreThoseOfTheBudget() {
+        MemoryBudget budget = MemoryBudget.of(10_000);
+
+        assertThat(LIMITS.rows("share"))
+                .map(row -> row.cell("share"))
+                .containsExactlyInAnyOrderElementsOf(MemoryBudget.Use.all().stream()
+                        .map(use -> budget.bytesMax(use) / 100 + "%")
+                        .toList());
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
             replies that a group stores,   runtime.Sessions,               REPLY_BYTES_MAX
@@ -141,9 +155,8 @@ class OptionsPageTest {
             the message of Rejected,       ConsensusException$Rejected,    MESSAGE_LENGTH_MAX
             members of a Multi-Paxos,      paxos.Ballot,                   MEMBERS_MAX
             peers of a node,               transport.netty.HandshakeRules, PEERS_MAX
-            remote clients of a node,      transport.netty.HandshakeRules, CLIENTS_MAX
-            calls of Admin,                runtime.ClientServer,           ADMIN_CALLS_MAX
-            received messages,             runtime.ReplicaLoop,            INBOX_BYTES_MAX
+            remote clients of a node,      transport.netty.ConnectionLimit, CLIENTS_MAX
+            calls of Admin,                runtime.RemoteCalls,            ADMIN_CALLS_MAX
             a change of the members,       runtime.MembershipRequests,     COMPLETION_NANOS_MAX
             checkpoint(),                  runtime.Replica,                CHECKPOINT_TIMEOUT
             the hand-over,                 runtime.Replica,                HAND_OVER_NANOS_MAX

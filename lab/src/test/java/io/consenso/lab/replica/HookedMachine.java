@@ -29,6 +29,7 @@ final class HookedMachine implements StateMachine {
         Consumer<Command> apply = command -> {};
         UnaryOperator<Bytes> reply = UnaryOperator.identity();
         Consumer<Bytes> query = query -> {};
+        UnaryOperator<Bytes> answer = UnaryOperator.identity();
         Runnable snapshot = () -> {};
         Writing writing = () -> {};
         Runnable restore = () -> {};
@@ -84,7 +85,7 @@ final class HookedMachine implements StateMachine {
     public Bytes query(Bytes query) {
         hooks.queries++;
         hooks.query.accept(query);
-        return journal.query(query);
+        return hooks.answer.apply(journal.query(query));
     }
 
     @Override

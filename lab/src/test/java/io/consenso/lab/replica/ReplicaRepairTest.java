@@ -556,6 +556,7 @@ class ReplicaRepairTest extends ReplicaTest {
             write(only, 5);
 
             restart(only, damage);
+            runUntil(() -> cluster.isHalted(only));
 
             assertThat(cluster.replica(only)).isEmpty();
             assertThat(cluster.halted().get(only))
