@@ -21,7 +21,7 @@ final class Refusals {
     private record Refusal(String text, boolean isLasting, long atNanos) {}
 
     void add(PeerId peer, String reason, boolean isLasting, long nowNanos) {
-        last.put(peer, new Refusal("a connection was refused: " + ForeignText.line(reason), isLasting, nowNanos));
+        last.put(peer, new Refusal("cannot connect: " + ForeignText.line(reason), isLasting, nowNanos));
     }
 
     void connected(PeerId peer) {

@@ -57,8 +57,8 @@ final class RuntimeLimitMutants {
                         "replies-without-a-bound",
                         "The replies that sessions store are limited in bytes.",
                         "ReplyMemory",
-                        "after > BYTES_MAX || !account.tryAcquire(roundUp(after) - grantedBytes)",
-                        "!account.tryAcquire(roundUp(after) - grantedBytes)",
+                        "if (after > grantedBytes) {",
+                        "if (after < 0) {",
                         "ReplicaSnapshotTest#longRepliesDoNotFillSnapshots"),
                 mutant(
                         "failed-task-ignored",

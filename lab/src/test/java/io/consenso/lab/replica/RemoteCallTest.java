@@ -160,6 +160,20 @@ class RemoteCallTest extends RemoteTest {
         assertThat(largeFrames).isEqualTo(2);
     }
 
+    @Test
+    void aWaitingQueryIsSentOnce() {
+        PeerId only = start(1);
+        execute("a");
+        countLargeFrames();
+        ReadMode later = ReadMode.atLeast(log(only).lastIndex() + 1);
+        var answer = remotely(client -> client.query(Bytes.wrap(new byte[LARGE_BYTES]), later));
+        run(5_000);
+        execute("b");
+
+        assertThat(cluster.await(answer, SOON).toLong()).isEqualTo(2);
+        assertThat(largeFrames).isEqualTo(1);
+    }
+
     private void countLargeFrames() {
         simulation.network().filter((from, to, group, frame) -> {
             largeFrames += frame.length() > LARGE_BYTES ? 1 : 0;
