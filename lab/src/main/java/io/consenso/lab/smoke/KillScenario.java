@@ -44,6 +44,7 @@ final class KillScenario implements Smoke.Scenario {
                     kills.kill(i);
                 }
                 TimeUnit.SECONDS.sleep(1);
+                load.awaitAcknowledged(KILLS * 100);
             }
             load.check(KILLS * 100);
             checkFailOver(kills.failOverMillis);

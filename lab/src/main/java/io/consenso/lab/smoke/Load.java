@@ -4,6 +4,7 @@ package io.consenso.lab.smoke;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import redis.clients.jedis.Jedis;
 
@@ -12,6 +13,7 @@ final class Load implements AutoCloseable {
     private final SmokeCluster cluster;
     private final List<Writer> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong writes = new AtomicLong();
 
     /** @param onAcknowledged receives the start time of each acknowledged write, in nanoseconds */
     Load(SmokeCluster cluster, int clients, LongConsumer onAcknowledged) {
@@ -25,11 +27,16 @@ final class Load implements AutoCloseable {
     Load(SmokeCluster cluster, List<NodeProcess> nodes, int clients, LongConsumer onAcknowledged) {
         this.cluster = cluster;
         for (int i = 0; i < clients; i++) {
-            Writer writer = new Writer(i, nodes, onAcknowledged);
+            Writer writer = new Writer(i, nodes, onAcknowledged.andThen(began -> writes.incrementAndGet()));
             writers.add(writer);
             threads.add(new Thread(writer, "writer-" + i));
         }
         threads.forEach(Thread::start);
+    }
+
+    /** Waits until so many writes are acknowledged in all. How long that takes depends on the machine. */
+    void awaitAcknowledged(long count) throws InterruptedException {
+        cluster.await(count + " acknowledged writes", () -> writes.get() >= count);
     }
 
     /** Stops the clients and waits for their last requests. */

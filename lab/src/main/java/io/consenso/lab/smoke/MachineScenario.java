@@ -82,6 +82,7 @@ final class MachineScenario implements Smoke.Scenario {
                         "a snapshot after the disk has free space again",
                         () -> full.number("snapshot_index") > snapshot);
                 Smoke.print("  %s took a snapshot after its disk had free space again", full.id());
+                load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
             checkNodes(cluster);

@@ -51,6 +51,7 @@ final class MembersScenario implements Smoke.Scenario {
                 print("each node restarted at another address", pauses);
                 cluster.wipe(cluster.nodes().get(0));
                 print("the disk of an added node replaced by an empty one", pauses);
+                load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
         }

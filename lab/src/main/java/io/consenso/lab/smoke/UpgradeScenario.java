@@ -52,6 +52,7 @@ final class UpgradeScenario implements Smoke.Scenario {
                         pauses.takeMillis());
                 upgrade.refuseOldBuild();
                 upgrade.raiseApplication();
+                load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
             ReleasedClient.check(builds, cluster.firstAddress(), data);
