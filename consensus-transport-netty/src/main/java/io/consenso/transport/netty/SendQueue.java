@@ -160,8 +160,8 @@ final class SendQueue {
             } else if (isEnding && current == null && waiting.isEmpty()) {
                 channel.close();
             }
-        } catch (Throwable t) {
-            // Usually the process is out of memory. The frames stay, and the next heartbeat tries again.
+        } catch (OutOfMemoryError e) {
+            // The frames stay, and the next heartbeat tries again.
         }
     }
 
