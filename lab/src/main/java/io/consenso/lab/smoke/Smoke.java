@@ -65,7 +65,8 @@ public final class Smoke implements Callable<Integer> {
                 new MigrationScenario(false),
                 new MigrationScenario(true),
                 new DamageScenario(),
-                new SmallVolumeScenario());
+                new SmallVolumeScenario(),
+                new CrowdScenario());
     }
 
     /** A test with real nodes. It throws if it fails. */

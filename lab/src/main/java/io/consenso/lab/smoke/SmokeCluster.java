@@ -35,7 +35,7 @@ final class SmokeCluster implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
     /** The processes live for seconds, so the optimizing compiler would only take CPU time. */
-    private static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
