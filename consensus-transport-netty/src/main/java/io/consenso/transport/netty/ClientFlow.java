@@ -32,7 +32,7 @@ final class ClientFlow {
         gate = new ClientGate(channel, endpoint.memory(), quota, turns);
         input = new Pace(endpoint.memory().inputShortages());
         output = new Pace(endpoint.memory().outputShortages());
-        outbox.watchProgress(PIECE_BYTES, gate::onWritten);
+        outbox.serveClient(turns, PIECE_BYTES, gate::onWritten);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         if (!limitUnsentBytes(channel)) {
             channel.config().setOption(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES);

@@ -54,7 +54,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (isWithClient) {
             flow = new ClientFlow(endpoint, channel, outbox, quota);
             gate = flow.gate();
-            endpoint.connections().tryAddClient(channel);
         } else {
             flow = null;
             gate = new MemberGate(endpoint.memory());

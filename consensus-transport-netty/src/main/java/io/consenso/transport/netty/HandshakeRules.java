@@ -45,7 +45,7 @@ final class HandshakeRules {
      *
      * @param dialed the peer that this process connected to; null for an incoming connection
      */
-    Optional<String> refusalReason(Hello hello, @Nullable Link dialed, @Nullable Channel channel) {
+    Optional<String> refusalReason(Hello hello, @Nullable Link dialed, Channel channel) {
         if (commonVersion(hello) < Math.max(hello.getLowestVersion(), WireFormat.LOWEST_VERSION)) {
             return Optional.of(noCommonVersion(hello));
         }
@@ -53,7 +53,7 @@ final class HandshakeRules {
             return differs("cluster id", hello.getCluster(), options.cluster());
         }
         if (hello.getClient()) {
-            return dialed == null && (channel == null || endpoint.connections().tryAddClient(channel))
+            return dialed == null && endpoint.connections().tryAddClient(channel)
                     ? Optional.empty()
                     : Optional.of(options.self() + FULL + ": " + endpoint.connections().describe());
         }
@@ -61,14 +61,8 @@ final class HandshakeRules {
             return Optional.of(
                     hello.getFrom() + " tried to connect to " + hello.getTo() + ", but reached " + options.self());
         }
-        if (channel != null) {
-            endpoint.connections().onProgress(channel);
-        }
+        endpoint.connections().onProgress(channel);
         return dialed == null ? checkIncoming(hello) : checkOutgoing(hello, dialed);
-    }
-
-    Optional<String> refusalReason(Hello hello, @Nullable Link dialed) {
-        return refusalReason(hello, dialed, null);
     }
 
     /** Tells the receivers that a connection which this process made was refused, by either side. */

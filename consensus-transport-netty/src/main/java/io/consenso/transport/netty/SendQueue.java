@@ -42,6 +42,7 @@ final class SendQueue {
     private volatile boolean isClosed;
 
     // Accessed only on the event loop.
+    private @Nullable Turns turns;
     private int pieceBytesMax = Integer.MAX_VALUE;
     private Runnable onWritten = () -> {};
     private @Nullable Queued current;
@@ -61,8 +62,12 @@ final class SendQueue {
         this.bytesMax = options.outboundBytesMax();
     }
 
-    /** Writes long frames in pieces of this size, so that their progress is known, and reports each finished write. */
-    void watchProgress(int pieceBytes, Runnable listener) {
+    /**
+     * Writes in turn with other clients, and long frames in pieces of this size, so that their progress is known. The
+     * listener runs after each finished write.
+     */
+    void serveClient(Turns ofClients, int pieceBytes, Runnable listener) {
+        turns = ofClients;
         pieceBytesMax = pieceBytes;
         onWritten = listener;
     }
@@ -126,7 +131,7 @@ final class SendQueue {
             discard();
         } else if (isWakeUpDue.compareAndSet(false, true)) {
             try {
-                channel.eventLoop().execute(this::drain);
+                channel.eventLoop().execute(this::drainInTurn);
             } catch (RejectedExecutionException e) {
                 // The transport is closing.
                 isClosed = true;
@@ -136,6 +141,26 @@ final class SendQueue {
                 // schedules drain().
                 isWakeUpDue.set(false);
             }
+        }
+    }
+
+    private void drainInTurn() {
+        if (turns == null) {
+            drain();
+        } else if (turns.isUsedUp()) {
+            awaitTurn(turns);
+        } else {
+            long start = System.nanoTime();
+            drain();
+            turns.spend(System.nanoTime() - start);
+        }
+    }
+
+    private void awaitTurn(Turns ofClients) {
+        try {
+            ofClients.await(this::drainInTurn);
+        } catch (OutOfMemoryError e) {
+            isWakeUpDue.set(false);
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the time that one pass of an event loop spends on frames of clients, so that the frames and heartbeats of
+ * Limits the time that one pass of an event loop spends on reading and writing for clients, so that the frames and heartbeats of
  * members never wait long. Clients that find the time used up continue in later passes, in order. Must run on the
  * event loop.
  */
@@ -24,7 +24,7 @@ final class Turns {
         this.loop = loop;
     }
 
-    /** Counts the time of a frame. */
+    /** Counts the time of some work for a client. */
     void spend(long nanos) {
         spentNanos += nanos;
         // Early enough that no client waits under a normal load, and without a task in each pass.

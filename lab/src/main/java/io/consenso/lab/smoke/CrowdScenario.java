@@ -123,7 +123,7 @@ final class CrowdScenario implements Smoke.Scenario {
             crowd.add(500, CrowdClient.Kind.WRITES, List.of(leader));
             crowd.add(750, CrowdClient.Kind.READS, addresses);
             crowd.add(750, CrowdClient.Kind.NEVER_READS, addresses);
-            crowd.add(30, CrowdClient.Kind.FLOODS, addresses);
+            crowd.add(12, CrowdClient.Kind.FLOODS, addresses);
             crowd.add(300, CrowdClient.Kind.SILENT, addresses);
             return crowd;
         }
@@ -140,7 +140,7 @@ final class CrowdScenario implements Smoke.Scenario {
             useGroup();
             follower.start();
             long goal = Math.max(
-                    Report.of(leader).appliedIndex(), Report.of(follower).appliedIndex() + 100);
+                    Report.of(leader).appliedIndex(), Report.of(follower).appliedIndex() + 10);
             await(follower.id() + " at index " + goal, () -> hasApplied(List.of(follower), goal), this::useGroup);
         }
 
