@@ -251,7 +251,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** All clients share one topic, so that they cannot fill the log. */
     private void warnOfClient(String reason) {
-        endpoint.log().warn("slow client", "closing the connection to " + link.peer() + " at " + address() + ": " + reason);
+        endpoint.log()
+                .warn("slow client", "closing the connection to " + link.peer() + " at " + address() + ": " + reason);
     }
 
     private void onSilence() {

@@ -55,7 +55,8 @@ final class HandshakeRules {
         if (hello.getClient()) {
             return dialed == null && endpoint.connections().tryAddClient(channel)
                     ? Optional.empty()
-                    : Optional.of(options.self() + FULL + ": " + endpoint.connections().describe());
+                    : Optional.of(options.self() + FULL + ": "
+                            + endpoint.connections().describe());
         }
         if (!hello.getTo().equals(options.self().value())) {
             return Optional.of(

@@ -60,7 +60,10 @@ final class CrowdScenario implements Smoke.Scenario {
         command.addAll(List.of(SmokeCluster.JAVA_OPTIONS.split(" ", -1)));
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(
-                CrowdedNode.class.getName(), id, protocol.word(), data.resolve(id).toString()));
+                CrowdedNode.class.getName(),
+                id,
+                protocol.word(),
+                data.resolve(id).toString()));
         ports.forEach(port -> command.add(port.toString()));
         return new LocalProcess(id, command, data.resolve(id + ".log"));
     }
@@ -72,7 +75,8 @@ final class CrowdScenario implements Smoke.Scenario {
                     .filter(line -> line.matches(CrowdedNode.STATUS + "\\w+ \\d+ \\d+"))
                     .reduce((earlier, later) -> later)
                     .map(line -> line.split(" ", -1))
-                    .map(words -> new Report(Role.valueOf(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3])))
+                    .map(words ->
+                            new Report(Role.valueOf(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3])))
                     .orElse(new Report(Role.FOLLOWER, 0, 0));
         }
     }
@@ -195,7 +199,8 @@ final class CrowdScenario implements Smoke.Scenario {
             while (!condition.call()) {
                 requireNoFault();
                 Smoke.require(
-                        System.nanoTime() - giveUp < 0, "after " + TIMEOUT.toSeconds() + " s still waiting for " + what);
+                        System.nanoTime() - giveUp < 0,
+                        "after " + TIMEOUT.toSeconds() + " s still waiting for " + what);
                 meanwhile.run();
             }
         }

@@ -42,7 +42,8 @@ public final class CrowdedNode {
         for (int i = 0; i < IDS.size(); i++) {
             peers.put(PeerId.of(IDS.get(i)), new InetSocketAddress("127.0.0.1", Integer.parseInt(args[3 + i])));
         }
-        try (Node node = Node.start(NettyTransport.bind(PeerId.of(args[0]), peers), RocksStorage.at(Path.of(args[2])))) {
+        try (Node node =
+                Node.start(NettyTransport.bind(PeerId.of(args[0]), peers), RocksStorage.at(Path.of(args[2])))) {
             Replica replica = node.replica(GROUP)
                     .engine(Protocol.named(args[1]).engine(Protocol.ELECTION_TIMEOUT))
                     .options(ReplicaOptions.builder().servesClients(true).build())
