@@ -214,9 +214,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 endpoint.log().info("closed " + link.peer(), "the connection to " + link.peer() + " was closed");
             }
         } finally {
-            endpoint.clients().remove(link.peer(), link);
             outbox.close();
             gate.close();
+            endpoint.clients().remove(link.peer(), link);
             heartbeat.stop();
         }
     }
