@@ -27,7 +27,7 @@ final class ClientGate implements FrameReader.Gate {
     private final Memory memory;
     private final Memory.Share share;
     private final SendQuota answers;
-    private final Turns turns;
+    private final Turns.Share turns;
     private Pause pause = Pause.NONE;
     private int framesInTurn;
     private MemoryBudget.@Nullable Account reserved;
@@ -43,7 +43,7 @@ final class ClientGate implements FrameReader.Gate {
         RECEIVER
     }
 
-    ClientGate(Channel channel, Memory memory, SendQuota answers, Turns turns) {
+    ClientGate(Channel channel, Memory memory, SendQuota answers, Turns.Share turns) {
         this.channel = channel;
         this.memory = memory;
         this.answers = answers;

@@ -174,7 +174,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean offer(ReceivedFrame frame) {
         if (frame.group().isEmpty()) {
             if (frame.isPing()) {
-                outbox.sendHeartbeat();
+                outbox.answerPing();
             }
             return true;
         }

@@ -77,8 +77,7 @@ final class Heartbeat {
             onSilence.run();
             return;
         }
-        // The last sender may have failed to schedule this.
-        outbox.wakeUp();
+        // This also writes the frames whose sender has failed to schedule that.
         if (!outbox.hasWritten()) {
             outbox.sendHeartbeat();
         }

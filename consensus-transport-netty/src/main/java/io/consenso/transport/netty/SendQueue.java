@@ -42,7 +42,7 @@ final class SendQueue {
     private volatile boolean isClosed;
 
     // Accessed only on the event loop.
-    private @Nullable Turns turns;
+    private @Nullable Turns.Share turns;
     private int pieceBytesMax = Integer.MAX_VALUE;
     private Runnable onWritten = () -> {};
     private @Nullable Queued current;
@@ -66,7 +66,7 @@ final class SendQueue {
      * Writes in turn with other clients, and long frames in pieces of this size, so that their progress is known. The
      * listener runs after each finished write.
      */
-    void serveClient(Turns ofClients, int pieceBytes, Runnable listener) {
+    void serveClient(Turns.Share ofClients, int pieceBytes, Runnable listener) {
         turns = ofClients;
         pieceBytesMax = pieceBytes;
         onWritten = listener;
@@ -107,9 +107,15 @@ final class SendQueue {
     }
 
     /** Sends a heartbeat, unless other bytes are on their way. So heartbeats never pile up. Event loop. */
-    void sendHeartbeat() {
+    void answerPing() {
         isHeartbeatDue = true;
         wakeUp();
+    }
+
+    /** Writes the queued frames or a heartbeat now, without waiting for a turn. Event loop. */
+    void sendHeartbeat() {
+        isHeartbeatDue = true;
+        drain();
     }
 
     /** Accepts no further frames, and closes the channel when the queued ones are written. Thread-safe. */
@@ -156,7 +162,7 @@ final class SendQueue {
         }
     }
 
-    private void awaitTurn(Turns ofClients) {
+    private void awaitTurn(Turns.Share ofClients) {
         try {
             ofClients.await(this::drainInTurn);
         } catch (OutOfMemoryError e) {
