@@ -28,7 +28,9 @@ final class ClientFlow {
     ClientFlow(Endpoint endpoint, Channel channel, SendQueue outbox, SendQuota quota) {
         this.outbox = outbox;
         this.quota = quota;
-        Turns.Share turns = endpoint.turns().computeIfAbsent(channel.eventLoop(), Turns::new).newShare();
+        Turns.Share turns = endpoint.turns()
+                .computeIfAbsent(channel.eventLoop(), Turns::new)
+                .newShare();
         gate = new ClientGate(channel, endpoint.memory(), quota, turns);
         input = new Pace(endpoint.memory().inputShortages());
         output = new Pace(endpoint.memory().outputShortages());
