@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.CharBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.UnrecoverableKeyException;
@@ -147,10 +150,13 @@ final class KeyMaterial {
         } catch (IOException | UnrecoverableKeyException e) {
             throw file.unusable(whyUnopened(format, password, e), e);
         }
-        noCertificate += " that Java reads; add certificates to a store with: keytool -importcert";
+        noCertificate += " that Java reads; write the store with keytool";
     }
 
     private static String whyUnopened(String format, char[] password, Exception error) {
+        if (!format.equals("JKS") && !US_ASCII.newEncoder().canEncode(CharBuffer.wrap(password))) {
+            return "cannot open the " + format + " store: Java may accept only a password in ASCII";
+        }
         if (!(error instanceof UnrecoverableKeyException || error.getCause() instanceof UnrecoverableKeyException)) {
             return "cannot open the " + format + " store: " + ForeignText.reason(error);
         }

@@ -49,7 +49,7 @@ record OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
                     return new OwnCertificate(parsed, chain(certificate, all));
                 }
             } catch (GeneralSecurityException | RuntimeException e) {
-                doubt = ", or is damaged (as a key for "
+                doubt = ", or is damaged or not supported (as a key for "
                         + certificate.getPublicKey().getAlgorithm() + ": " + ForeignText.reason(e) + ")";
             }
         }

@@ -146,8 +146,9 @@ class TlsFilesTest {
     @Test
     void thePasswordOfTheOptionsComesBeforeTheFile() throws Exception {
         Path store = write("keys", store("PKCS12", own, "secret"));
-        write("tls.password", "other");
+        write("tls.password", "größe");
         NettyOptions.Builder options = ofMember(TlsOptions.mutual(store, store, store));
+        assertThatThrownBy(() -> load(options)).hasMessageEndingWith("only a password in ASCII");
 
         assertUses(load(options.tlsPassword("secret"::toCharArray)), own);
         options.tlsPassword(() -> {

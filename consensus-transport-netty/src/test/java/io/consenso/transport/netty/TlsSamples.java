@@ -6,12 +6,12 @@ import io.consenso.PeerId;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.util.Base64;
 import java.util.Map;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 
 /** Certificates and keys in the formats that tools write. */
 final class TlsSamples {
@@ -46,11 +46,26 @@ final class TlsSamples {
     }
 
     /** Returns an RSA key in PKCS #1, or an EC key in SEC 1. */
-    static String traditionalKey(X509Bundle own) throws IOException {
-        var key = own.getKeyPair().getPrivate();
-        return pem(
-                key.getAlgorithm() + " PRIVATE KEY",
-                PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets());
+    static String traditionalKey(X509Bundle own) {
+        PrivateKey key = own.getKeyPair().getPrivate();
+        ByteBuffer pkcs8 = ByteBuffer.wrap(key.getEncoded());
+        enter(pkcs8);
+        // The version and the algorithm precede the key.
+        next(pkcs8);
+        next(pkcs8);
+        return pem(key.getAlgorithm() + " PRIVATE KEY", next(pkcs8));
+    }
+
+    private static byte[] next(ByteBuffer der) {
+        byte[] value = new byte[enter(der)];
+        der.get(value);
+        return value;
+    }
+
+    /** Reads the tag and the length of a value in DER, and returns the length. */
+    private static int enter(ByteBuffer der) {
+        int first = der.getShort() & 0xff;
+        return first == 0x82 ? der.getShort() : first == 0x81 ? der.get() & 0xff : first;
     }
 
     static byte[] store(String type, X509Bundle own, String password) throws Exception {
