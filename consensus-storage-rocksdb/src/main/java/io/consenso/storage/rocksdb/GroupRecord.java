@@ -33,7 +33,11 @@ record GroupRecord(
     }
 
     static GroupRecord decode(String group, byte[] key, byte[] record) throws DamagedRecordException {
-        ByteBuffer content = Sealed.unseal(key, record, "the record of group '" + group + "'");
+        String what = "the record of group '" + group + "'";
+        ByteBuffer content = Sealed.unseal(key, record, what);
+        if (content.remaining() < FIXED || content.getLong(0) < 0 || content.getLong(Long.BYTES) < 0) {
+            throw new DamagedRecordException(what + " is damaged: it is too short or has a negative position");
+        }
         LogPosition floor = new LogPosition(content.getLong(), content.getLong());
         long last = content.getLong();
         long count = content.getLong();

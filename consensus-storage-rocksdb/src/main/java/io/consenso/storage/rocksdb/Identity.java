@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
@@ -38,7 +39,12 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
             return Optional.empty();
         }
         byte[] content = Files.readAllBytes(file);
-        return Optional.of(parse(directory, new String(content, StandardCharsets.UTF_8)));
+        try {
+            return Optional.of(parse(directory, new String(content, StandardCharsets.UTF_8)));
+        } catch (IllegalArgumentException e) {
+            throw new UnusableStorageException(
+                    directory, "its identity file STORAGE has an invalid value: " + ForeignText.reason(e));
+        }
     }
 
     static Path path(Path directory) {

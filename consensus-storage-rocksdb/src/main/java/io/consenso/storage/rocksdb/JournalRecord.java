@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,8 +112,12 @@ record JournalRecord(
     /** Returns the changes in the content of this record. */
     List<GroupChange> changes(ByteBuffer content) throws DamagedRecordException {
         List<GroupChange> changes = new ArrayList<>();
-        while (content.hasRemaining()) {
-            changes.add(GroupChange.decode(content, segment, at + HEADER));
+        try {
+            while (content.hasRemaining()) {
+                changes.add(GroupChange.decode(content, segment, at + HEADER));
+            }
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new DamagedRecordException("record " + sequence + " in " + segment + " has invalid content: " + e);
         }
         return changes;
     }

@@ -91,6 +91,9 @@ record SnapshotFile(Path path, Stored stored, long contentAt) {
                 || length > HEADER_MAX) {
             throw damaged(path, "it does not start with a snapshot header");
         }
+        if (length > file.length()) {
+            throw damaged(path, "it is too short");
+        }
         byte[] rest = new byte[length + Integer.BYTES];
         readFully(path, file, rest);
         CRC32C crc = new CRC32C();

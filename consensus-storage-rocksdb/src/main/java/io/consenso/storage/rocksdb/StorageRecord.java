@@ -30,6 +30,9 @@ record StorageRecord(long storageId, long from, long sequence) {
 
     static StorageRecord decode(byte[] record) throws DamagedRecordException {
         ByteBuffer content = Sealed.unseal(KEY, record, "the storage record");
+        if (content.remaining() < 3 * Long.BYTES) {
+            throw new DamagedRecordException("the storage record is damaged: it is too short");
+        }
         return new StorageRecord(content.getLong(), content.getLong(), content.getLong());
     }
 }
