@@ -25,7 +25,7 @@ public record GroupPosition(GroupIdentity identity, long index) {
     /** Returns the position with this text. Throws {@link IllegalArgumentException} if it is none. */
     public static GroupPosition parse(String text) {
         String[] parts = text.strip().split("-", -1);
-        String problem = "not a position of the form GROUP-HISTORY-INDEX: '" + text + "'";
+        String problem = "not a position of the form GROUP-HISTORY-INDEX: " + ForeignText.quoted(text);
         if (parts.length != 3) {
             throw new IllegalArgumentException(problem);
         }

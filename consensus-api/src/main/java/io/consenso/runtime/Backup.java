@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.proto.Identity;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Log;
@@ -36,6 +39,9 @@ public record Backup(long index, long length, int checksum) {
 
     private static final long MAGIC = Bytes.ofUtf8("CNSOBAK1").toLong();
     private static final int FIELD_BYTES = 3 * Long.BYTES + Integer.BYTES;
+    private static final int IDENTITY_TAG =
+            (SnapshotHeader.IDENTITY_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    private static final int IDENTITY_BYTES_MAX = 1 << 10;
 
     /**
      * What an intact backup contains.
@@ -74,7 +80,7 @@ public record Backup(long index, long length, int checksum) {
             throw new IOException("this is not a backup of a group");
         }
         Backup backup = new Backup(header.getLong(), header.getLong(), header.getInt());
-        if (header.getInt() != backup.fields().crc32c()) {
+        if (header.getInt() != backup.fields().crc32c() || backup.index() < 0) {
             throw new IOException("the header of the backup is damaged");
         }
         return backup;
@@ -88,15 +94,40 @@ public record Backup(long index, long length, int checksum) {
      */
     public static Optional<GroupIdentity> identityOf(InputStream in) throws IOException {
         read(in);
-        return identityIn(in);
+        return identityIn(new Content(in));
     }
 
-    private static Optional<GroupIdentity> identityIn(InputStream content) throws IOException {
-        SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(content);
-        if (header == null) {
+    /**
+     * Skips the other fields of the {@link SnapshotHeader}. No checksum has covered their lengths yet, so they could fill
+     * the memory. May read past the header.
+     */
+    private static Optional<GroupIdentity> identityIn(Content content) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(content);
+        if (in.isAtEnd()) {
             throw new IOException("the backup is incomplete");
         }
-        return header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty();
+        long end = Integer.toUnsignedLong(in.readRawVarint32()) + in.getTotalBytesRead();
+        Optional<GroupIdentity> identity = Optional.empty();
+        while (in.getTotalBytesRead() < end) {
+            int tag = in.readTag();
+            if (tag == IDENTITY_TAG) {
+                identity = Optional.of(readIdentity(in));
+            } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP || !in.skipField(tag)) {
+                throw new IOException(DAMAGED);
+            }
+        }
+        if (in.getTotalBytesRead() != end) {
+            throw new IOException(DAMAGED);
+        }
+        return identity;
+    }
+
+    private static GroupIdentity readIdentity(CodedInputStream in) throws IOException {
+        int bytes = in.readRawVarint32();
+        if (bytes < 0 || bytes > IDENTITY_BYTES_MAX) {
+            throw new IOException(DAMAGED);
+        }
+        return IdentityCodec.decode(Identity.parseFrom(in.readRawBytes(bytes)));
     }
 
     /**
