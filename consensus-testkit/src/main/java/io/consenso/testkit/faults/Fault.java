@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.faults;
 
+import io.consenso.Quantities;
 import io.consenso.testkit.faults.FaultKind.Where;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -169,10 +170,11 @@ public record Fault(Duration at, FaultKind kind, List<Integer> nodes, Duration l
     }
 
     private static Duration duration(String part) {
-        if (!part.endsWith("s")) {
-            throw new IllegalArgumentException("no time in seconds: " + part);
+        if (!part.matches("[-+0-9.eE]{1,40}s")) {
+            return Quantities.parseDuration(part);
         }
+        // Unlike movePointRight, this does not compute the digits of a huge exponent.
         BigDecimal seconds = new BigDecimal(part.substring(0, part.length() - 1));
-        return Duration.ofNanos(seconds.movePointRight(9).longValueExact());
+        return Duration.ofNanos(seconds.scaleByPowerOfTen(9).longValueExact());
     }
 }

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 
 /** Looks names up in a file with the format of {@code /etc/hosts}, which it reads each time. */
 record HostsFile(Path file) implements SystemResolver.Source {
-    private static final Pattern COMMENT = Pattern.compile("[#;].*");
+    /** A comment, or the byte order mark of UTF-8. In a comment, the byte 0x85 of a letter is no line break. */
+    private static final Pattern IGNORED = Pattern.compile("^\\xEF\\xBB\\xBF|[#;].*", Pattern.DOTALL);
+
     private static final Pattern SPACE = Pattern.compile("\\s+");
 
     @Override
@@ -32,8 +34,9 @@ record HostsFile(Path file) implements SystemResolver.Source {
     /** Returns the words of the wanted lines, without comments. Returns no line if the file cannot be read. */
     static List<List<String>> lines(Path file, Predicate<List<String>> isWanted) {
         try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-            return lines.map(line -> COMMENT.matcher(line).replaceFirst("").strip())
-                    .map(line -> SPACE.splitAsStream(line).toList())
+            return lines.map(line -> IGNORED.matcher(line).replaceAll("").strip())
+                    .filter(line -> !line.isEmpty())
+                    .map(line -> List.of(SPACE.split(line, -1)))
                     .filter(isWanted)
                     .toList();
         } catch (IOException | UncheckedIOException e) {

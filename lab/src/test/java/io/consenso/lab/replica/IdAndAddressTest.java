@@ -4,6 +4,7 @@ package io.consenso.lab.replica;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.Addresses;
 import io.consenso.Bytes;
@@ -128,6 +129,16 @@ class IdAndAddressTest extends EngineTest {
         }
         start(C, OLD, Replica.Builder::join);
         assertRefused(change(now -> now.without(B).withVoter(C, "")), "upgrade [c]");
+    }
+
+    @Test
+    void aReplicaThatMayReturnToAnOldBuildDoesNotStartWithALongId() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> start(LONG, OLD, Replica.Builder::join))
+                .withMessageEndingWith("but libraryVersion is 2");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> start(A, OLD, builder -> builder.voters(List.of(A, LONG))))
+                .withMessageEndingWith("but libraryVersion is 2");
     }
 
     private void storeMistypedAddresses() {

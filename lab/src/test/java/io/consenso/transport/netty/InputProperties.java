@@ -1,0 +1,108 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty;
+
+import static io.consenso.lab.input.AnyInput.checkBytes;
+import static io.consenso.lab.input.AnyInput.checkText;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.spi.MalformedFrameException;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AfterProperty;
+
+/** Gives any input to the decoders of the transport and to its readers of system files. Opens no socket. */
+class InputProperties {
+    private static final byte[] BODY = Bytes.concat(List.of(WireFormat.header("group"), Bytes.ofUtf8("payload")))
+            .toArray();
+
+    private final Path file = Files.createTempFile("transport", "");
+
+    InputProperties() throws IOException {}
+
+    @AfterProperty
+    void delete() throws IOException {
+        Files.delete(file);
+    }
+
+    @Property(tries = 200)
+    void streamsOfRecords(@ForAll Random random) throws Exception {
+        ByteBuffer stream = ByteBuffer.allocate(Integer.BYTES + 2 * (WireFormat.PREFIX_BYTES + BODY.length));
+        stream.putInt(WireFormat.MAGIC);
+        while (stream.hasRemaining()) {
+            stream.putInt(BODY.length).putInt(Bytes.wrap(BODY).crc32c()).put(BODY);
+        }
+        checkBytes(random, List.of(stream.array()), MalformedFrameException.class, bytes -> {
+            FrameReader reader = new FrameReader();
+            reader.allow(32 << 20);
+            EmbeddedChannel channel = new EmbeddedChannel(reader);
+            try {
+                channel.writeInbound(Unpooled.wrappedBuffer(bytes));
+                // Zeros are records without a body, and four bytes of 0xFF are their own checksum.
+                assertThat(channel.inboundMessages().stream().map(byte[].class::cast))
+                        .allMatch(body -> body.length == 0 || Bytes.wrap(body).equals(Bytes.wrap(BODY)) || body.length == 4);
+            } finally {
+                channel.finishAndReleaseAll();
+            }
+        });
+    }
+
+    @Property(tries = 300)
+    void bodiesOfFrames(@ForAll Random random) throws Exception {
+        checkBytes(random, List.of(BODY), MalformedFrameException.class, ReceivedFrame::parse);
+    }
+
+    @Property(tries = 200)
+    void hostsFiles(@ForAll Random random) throws Exception {
+        checkText(random, List.of("127.0.0.1\tlocalhost db # one\r\n::1 DB\nfe80::1%eth0 db\n"), text -> {
+            Files.writeString(file, text, UTF_8);
+            assertThat(withoutError(() -> new HostsFile(file).lookUp("db")))
+                    .doesNotHaveDuplicates()
+                    .allMatch(address -> address.getHostName().equals("db"));
+        });
+    }
+
+    @Property(tries = 200)
+    void settingsOfNameServers(@ForAll Random random) throws Exception {
+        String sample = "nameserver 127.0.0.1\nnameserver ::1 ; two\nsearch a.example b.example\noptions ndots:5 edns0\n";
+        checkText(random, List.of(sample), text -> {
+            Files.writeString(file, text, UTF_8);
+            List<List<String>> settings = withoutError(() -> HostsFile.lines(file, words -> words.size() > 1));
+            assertThat(withoutError(() -> new NameServers(file, NameServers.PORT).servers(settings)))
+                    .matches("(dns://[0-9A-Fa-f.:\\[\\]]+:53 ?)*");
+            assertThat(withoutError(() -> NameServers.fullNames("db", settings)))
+                    .contains("db")
+                    .allMatch(name -> name.startsWith("db"));
+        });
+    }
+
+    @Example
+    void aHostsFileMayBeSavedByAnEditorOfWindows() throws IOException {
+        Files.writeString(file, "\uFEFF10.0.0.1 db\r\n10.0.0.2 DB\r\n10.0.0.3 other # \u00c5 db\r\n", UTF_8);
+        assertThat(new HostsFile(file).lookUp("db"))
+                .map(InetAddress::getHostAddress)
+                .containsExactly("10.0.0.1", "10.0.0.2");
+    }
+
+    /** The readers of system files skip what they do not understand. */
+    private static <T> T withoutError(Supplier<T> reader) {
+        try {
+            return reader.get();
+        } catch (IllegalArgumentException e) {
+            throw new AssertionError(e);
+        }
+    }
+}
