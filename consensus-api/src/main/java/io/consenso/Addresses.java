@@ -66,7 +66,8 @@ public final class Addresses {
         for (String item : items(text, "id=host:port")) {
             int equals = item.indexOf('=');
             if (equals <= 0) {
-                throw new IllegalArgumentException("the id is missing: a peer must be id=host:port, but is " + quoted(item));
+                throw new IllegalArgumentException(
+                        "the id is missing: a peer must be id=host:port, but is " + quoted(item));
             }
             if (item.indexOf('=', equals + 1) >= 0) {
                 throw new IllegalArgumentException(

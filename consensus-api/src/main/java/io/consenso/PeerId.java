@@ -16,8 +16,8 @@ public record PeerId(String value) implements Comparable<PeerId> {
     /** Throws {@link IllegalArgumentException} if the name is not valid. */
     public PeerId {
         if (!FORM.matcher(value).matches()) {
-            throw new IllegalArgumentException(
-                    "a peer id must have 1 to 253 letters, digits, '.', '_' or '-', but is " + ForeignText.quoted(value));
+            throw new IllegalArgumentException("a peer id must have 1 to 253 letters, digits, '.', '_' or '-', but is "
+                    + ForeignText.quoted(value));
         }
     }
 

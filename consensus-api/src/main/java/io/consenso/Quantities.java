@@ -34,7 +34,8 @@ public final class Quantities {
     private record Kind(
             String name, String examples, String units, String smallest, String largest, Map<String, Long> factors) {
         IllegalArgumentException refusal(String fault, String text) {
-            return new IllegalArgumentException(quoted(text) + " is not " + name + " such as " + examples + ": " + fault);
+            return new IllegalArgumentException(
+                    quoted(text) + " is not " + name + " such as " + examples + ": " + fault);
         }
     }
 

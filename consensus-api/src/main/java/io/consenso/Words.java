@@ -26,8 +26,9 @@ public final class Words {
             return List.of();
         }
         String withoutLastComma = list.endsWith(",") ? list.substring(0, list.length() - 1) : list;
-        List<String> items =
-                Arrays.stream(withoutLastComma.split(",", -1)).map(String::strip).toList();
+        List<String> items = Arrays.stream(withoutLastComma.split(",", -1))
+                .map(String::strip)
+                .toList();
         if (items.contains("")) {
             throw new IllegalArgumentException("an item is missing before a comma in " + quoted(text));
         }

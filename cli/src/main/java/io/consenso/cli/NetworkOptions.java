@@ -22,7 +22,10 @@ final class NetworkOptions {
             description = "The cluster in the options of the nodes. Unless set, that of the directory, or 'default'.")
     private String cluster;
 
-    @Option(names = "--tls", paramLabel = "DIR", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
+    @Option(
+            names = "--tls",
+            paramLabel = "DIR",
+            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
     private Path tls;
 
     NettyTransport bind(NettyOptions.Builder options) throws IOException {

@@ -46,7 +46,8 @@ final class Progress implements AutoCloseable {
 
     private synchronized void show() {
         if (!isClosed) {
-            out.accept(ForeignText.line(step.get()) + " (" + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos) + " s)");
+            out.accept(ForeignText.line(step.get()) + " ("
+                    + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos) + " s)");
         }
     }
 

@@ -76,7 +76,8 @@ final class RecoverCommand extends DirectoryCommand {
             report = run(addresses, progress);
         }
         print(
-                Stream.concat(report.toString().lines(), Stream.of(advice(report))).toList(),
+                Stream.concat(report.toString().lines(), Stream.of(advice(report)))
+                        .toList(),
                 new Result(
                         yes,
                         report.last().index(),
@@ -140,7 +141,8 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private Map<PeerId, InetSocketAddress> addresses() {
-        List<String> all = peers.stream().flatMap(list -> Words.list(list).stream()).toList();
+        List<String> all =
+                peers.stream().flatMap(list -> Words.list(list).stream()).toList();
         return Addresses.parsePeers(Addresses.withBrackets(String.join(",", all)));
     }
 

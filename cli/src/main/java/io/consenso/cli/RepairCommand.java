@@ -107,9 +107,7 @@ final class RepairCommand extends DirectoryCommand {
         }
         plan.rows().forEach(row -> lines.add(row.toString()));
         lines.add(aside == null ? advice(plan) : done(plan, aside));
-        print(
-                lines,
-                new Result(plan.damage(), aside == null ? null : aside.toString(), plan.rows(), plan.refusal()));
+        print(lines, new Result(plan.damage(), aside == null ? null : aside.toString(), plan.rows(), plan.refusal()));
         return aside != null && plan.movable().size() == plan.rows().size() ? 0 : Consenso.FAILED;
     }
 

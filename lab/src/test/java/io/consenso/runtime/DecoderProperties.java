@@ -61,7 +61,8 @@ class DecoderProperties {
                 messages.add(envelope.content().toArray());
             }
         }
-        EngineFactory.Codec<?> codec = protocol.engine(Protocol.ELECTION_TIMEOUT).codec();
+        EngineFactory.Codec<?> codec =
+                protocol.engine(Protocol.ELECTION_TIMEOUT).codec();
         checkBytes(random, messages, MalformedFrameException.class, bytes -> codec.decode(Bytes.wrap(bytes)));
     }
 

@@ -33,10 +33,7 @@ final class LoadCommand implements Callable<Integer> {
     @Option(names = "--file", required = true, description = "The text, in UTF-8.")
     private Path file;
 
-    @Option(
-            names = "--to",
-            required = true,
-            description = "Any node: host:port.")
+    @Option(names = "--to", required = true, description = "Any node: host:port.")
     private InetSocketAddress to;
 
     @Override

@@ -46,10 +46,7 @@ final class NodeCommand implements Callable<Integer> {
             description = "Where to listen for the other nodes; its address in --peers unless given.")
     private InetSocketAddress listen;
 
-    @Option(
-            names = "--resp",
-            required = true,
-            description = "Where to listen for clients.")
+    @Option(names = "--resp", required = true, description = "Where to listen for clients.")
     private InetSocketAddress resp;
 
     @Option(names = "--data", required = true, description = "Directory of the log and the snapshots.")
@@ -58,7 +55,10 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos, the same on all nodes.")
     private String engine;
 
-    @Option(names = "--election-timeout-ms", defaultValue = "1000", description = "In milliseconds, or as in 1s; 1000 by default.")
+    @Option(
+            names = "--election-timeout-ms",
+            defaultValue = "1000",
+            description = "In milliseconds, or as in 1s; 1000 by default.")
     private Duration electionTimeout;
 
     @Option(names = "--reads", defaultValue = "linearizable", description = "linearizable (default) or local.")
@@ -67,7 +67,10 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--snapshot-entries", description = "Take a snapshot after so many log entries.")
     private Long snapshotEntries;
 
-    @Option(names = "--snapshot-bytes", converter = Arguments.Size.class, description = "Take a snapshot after so many bytes of log, as in 128MiB.")
+    @Option(
+            names = "--snapshot-bytes",
+            converter = Arguments.Size.class,
+            description = "Take a snapshot after so many bytes of log, as in 128MiB.")
     private Long snapshotBytes;
 
     @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
@@ -118,15 +121,17 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--tls",
-            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
+            description =
+                    "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
     private Path tls;
 
-    @Option(
-            names = "--http",
-            description = "Where to serve /metrics, /live and /ready.")
+    @Option(names = "--http", description = "Where to serve /metrics, /live and /ready.")
     private InetSocketAddress http;
 
-    @Option(names = "--free-bytes-min", converter = Arguments.Size.class, description = "Refuse writes while the disk has less free space.")
+    @Option(
+            names = "--free-bytes-min",
+            converter = Arguments.Size.class,
+            description = "Refuse writes while the disk has less free space.")
     private Long freeBytesMin;
 
     @Option(

@@ -55,7 +55,8 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--tls",
-            description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
+            description =
+                    "A directory with ca.crt, and tls.crt and tls.key or tls.p12, for mutual TLS between the nodes.")
     private Path tls;
 
     @Override
@@ -74,8 +75,8 @@ final class RecoverCommand implements Callable<Integer> {
         try (Node node = yes
                 ? KvNode.open(network, data, KvNode.storage().build(), false)
                 : Node.start(NettyTransport.bind(network), self -> ReadOnlyStorage.open(data))) {
-            SurvivingReplica survivor = new SurvivingReplica(
-                    node, KvNode.GROUP, protocol.engine(Protocol.ELECTION_TIMEOUT));
+            SurvivingReplica survivor =
+                    new SurvivingReplica(node, KvNode.GROUP, protocol.engine(Protocol.ELECTION_TIMEOUT));
             return yes ? recover(survivor) : check(survivor);
         } catch (IllegalStateException e) {
             throw new IOException(e.getMessage(), e);

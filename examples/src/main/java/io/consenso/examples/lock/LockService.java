@@ -61,7 +61,8 @@ public final class LockService {
             @Option(
                             names = "--turn-ms",
                             defaultValue = "2000",
-                            description = "How long a process keeps the lock, in milliseconds or as in 1s; 2000 by default.")
+                            description =
+                                    "How long a process keeps the lock, in milliseconds or as in 1s; 2000 by default.")
                     Duration turn)
             throws IOException, InterruptedException {
         Protocol protocol = Protocol.named(engine);

@@ -234,7 +234,8 @@ record Algorithm(String name, String description, Supplier<? extends Options> op
         }
 
         private Aggregation aggregation() {
-            return Words.keyword("--aggregation", aggregation, List.of("minimum", "majority")).equals("minimum")
+            return Words.keyword("--aggregation", aggregation, List.of("minimum", "majority"))
+                            .equals("minimum")
                     ? Aggregation.minimum()
                     : Aggregation.majority();
         }

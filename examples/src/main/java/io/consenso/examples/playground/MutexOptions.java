@@ -56,7 +56,8 @@ abstract class MutexOptions implements Algorithm.Options {
             throw new IllegalArgumentException("--resource has a name");
         }
         if (hold.compareTo(HOLD_MAX) > 0) {
-            throw new IllegalArgumentException("--hold is from 0 to " + HOLD_MAX.toMillis() + ", not " + hold.toMillis());
+            throw new IllegalArgumentException(
+                    "--hold is from 0 to " + HOLD_MAX.toMillis() + ", not " + hold.toMillis());
         }
         return new MutexLoad(peers, asked, resource, PeerMoment.millis("--hold", hold));
     }

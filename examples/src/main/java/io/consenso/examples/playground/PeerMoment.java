@@ -17,15 +17,14 @@ import java.util.regex.Pattern;
  * @param number the number after the at sign, if any
  */
 record PeerMoment(PeerId peer, OptionalLong number) {
-    private static final Pattern FORM = Pattern.compile("[pP]?(\\d{1,4})(?:\\s*@\\s*(?:(\\d{1,7})|([0-9.]+\\s*\\p{L}.*)))?");
+    private static final Pattern FORM =
+            Pattern.compile("[pP]?(\\d{1,4})(?:\\s*@\\s*(?:(\\d{1,7})|([0-9.]+\\s*\\p{L}.*)))?");
     private static final String TIME = "milliseconds";
     private static final long MILLIS_MAX = 9_999_999;
 
     /** Parses a list such as {@code 5,p5@200,4@1s}. Throws {@link IllegalArgumentException}, which names the option. */
     static List<PeerMoment> parseAll(String option, String unit, String text) {
-        return Words.list(text).stream()
-                .map(part -> parse(option, unit, part))
-                .toList();
+        return Words.list(text).stream().map(part -> parse(option, unit, part)).toList();
     }
 
     /** Parses a list as {@link #parseAll} does, and requires a number for each process. */
@@ -49,7 +48,8 @@ record PeerMoment(PeerId peer, OptionalLong number) {
             return new PeerMoment(peer, OptionalLong.of(millis(option, Quantities.parseDuration(matcher.group(3)))));
         }
         return new PeerMoment(
-                peer, matcher.group(2) == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(matcher.group(2))));
+                peer,
+                matcher.group(2) == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(matcher.group(2))));
     }
 
     /** Returns the time in milliseconds. Throws {@link IllegalArgumentException} if a play cannot use it. */

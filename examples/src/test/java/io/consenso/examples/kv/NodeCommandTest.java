@@ -17,7 +17,8 @@ import picocli.CommandLine;
 /** Tests how a node reads its options. It does not start. */
 class NodeCommandTest {
     private final NodeCommand command = new NodeCommand();
-    private final CommandLine line = Arguments.configure(new CommandLine(command)).setOverwrittenOptionsAllowed(true);
+    private final CommandLine line =
+            Arguments.configure(new CommandLine(command)).setOverwrittenOptionsAllowed(true);
 
     @Test
     void optionsAreReadAsPeopleWriteThem() {
@@ -77,7 +78,8 @@ class NodeCommandTest {
 
     private KvNode.Settings settings(String... options) {
         String usual = "--id=a --peers=a=one:1 --resp=one:2 --data=kv";
-        line.parseArgs(Stream.concat(Stream.of(usual.split(" ")), Stream.of(options)).toArray(String[]::new));
+        line.parseArgs(
+                Stream.concat(Stream.of(usual.split(" ")), Stream.of(options)).toArray(String[]::new));
         return command.settings();
     }
 

@@ -30,14 +30,54 @@ public final class AnyInput {
 
     /** Extreme lengths and numbers, as varints and in big-endian order. */
     private static final List<byte[]> NUMBERS = Stream.of(
-                    "00", "7f", "80", "ff", "ffffff07", "ffffffff07", "ffffffff0f", "ffffffffffffffff7f",
-                    "ffffffffffffffffff01", "00000000", "00ffffff", "7fffffff", "80000000", "ffffffff", "7fffffffffffffff")
+                    "00",
+                    "7f",
+                    "80",
+                    "ff",
+                    "ffffff07",
+                    "ffffffff07",
+                    "ffffffff0f",
+                    "ffffffffffffffff7f",
+                    "ffffffffffffffffff01",
+                    "00000000",
+                    "00ffffff",
+                    "7fffffff",
+                    "80000000",
+                    "ffffffff",
+                    "7fffffffffffffff")
             .map(HexFormat.of()::parseHex)
             .toList();
 
     private static final List<byte[]> WORDS = Stream.of(
-                    " ", "\t", "\r", "\n", "\0", ",", ";", ":", "=", "[", "]", "%", ".", "-", "+", "@", "#", "~", "/", "\\",
-                    "0", "9".repeat(30), "e99999999", "e-99999999", "\u001b[2J", "\uFEFF", "\u00a0", "\u0667", "\u0130")
+                    " ",
+                    "\t",
+                    "\r",
+                    "\n",
+                    "\0",
+                    ",",
+                    ";",
+                    ":",
+                    "=",
+                    "[",
+                    "]",
+                    "%",
+                    ".",
+                    "-",
+                    "+",
+                    "@",
+                    "#",
+                    "~",
+                    "/",
+                    "\\",
+                    "0",
+                    "9".repeat(30),
+                    "e99999999",
+                    "e-99999999",
+                    "\u001b[2J",
+                    "\uFEFF",
+                    "\u00a0",
+                    "\u0667",
+                    "\u0130")
             .map(word -> word.getBytes(UTF_8))
             .toList();
 
@@ -62,7 +102,8 @@ public final class AnyInput {
     /** The same for text. The error is {@link IllegalArgumentException}. */
     public static void checkText(Random random, List<String> samples, Parser<String> parser) throws Exception {
         parser.parse(pick(random, samples));
-        List<byte[]> encoded = samples.stream().map(text -> text.getBytes(UTF_8)).toList();
+        List<byte[]> encoded =
+                samples.stream().map(text -> text.getBytes(UTF_8)).toList();
         for (int i = 0; i < INPUTS; i++) {
             String input = new String(mutate(random, encoded, WORDS), UTF_8);
             check(input, input.length(), IllegalArgumentException.class, parser);
@@ -118,7 +159,8 @@ public final class AnyInput {
                 case 3 -> splice(bytes, at, random.nextInt(2), token, 1);
                 case 4 -> splice(bytes, at, 0, token, random.nextInt(10) == 0 ? 2_000 : 2);
                 case 5 -> Arrays.copyOf(bytes, at);
-                case 6 -> splice(bytes, at, 0, Arrays.copyOfRange(other, random.nextInt(other.length + 1), other.length), 1);
+                case 6 ->
+                    splice(bytes, at, 0, Arrays.copyOfRange(other, random.nextInt(other.length + 1), other.length), 1);
                 default -> splice(bytes, at, 1, new byte[] {(byte) flipped(bytes, at, random)}, 1);
             };
         }

@@ -108,7 +108,10 @@ class GroupInputProperties {
         });
         for (int i = 0; i < 20; i++) {
             Client client = group.await(group.remotely(() -> CompletableFuture.completedFuture(group.openClient())));
-            assertEnds(group, group.remotely(() -> client.propose(Bytes.wrap(group.commands().get(0)))));
+            assertEnds(
+                    group,
+                    group.remotely(
+                            () -> client.propose(Bytes.wrap(group.commands().get(0)))));
             assertEnds(group, group.remotely(() -> client.query(Bytes.EMPTY)));
             assertEnds(group, group.remotely(() -> client.admin().status()));
             assertEnds(group, group.remotely(() -> client.admin().members()));
@@ -150,8 +153,10 @@ class GroupInputProperties {
     }
 
     private static byte[] withOtherContent(Random random, Bytes frame) {
-        byte[] content = AnyInput.bytes(random, List.of(frame.slice(ENVELOPE_BYTES).toArray()));
-        return Bytes.concat(List.of(frame.slice(0, ENVELOPE_BYTES), Bytes.wrap(content))).toArray();
+        byte[] content =
+                AnyInput.bytes(random, List.of(frame.slice(ENVELOPE_BYTES).toArray()));
+        return Bytes.concat(List.of(frame.slice(0, ENVELOPE_BYTES), Bytes.wrap(content)))
+                .toArray();
     }
 
     private static void send(RecordedGroup group, PeerId from, String name, byte[] frame) {

@@ -53,7 +53,8 @@ public final class RecordedGroup implements AutoCloseable {
     private final ByteArrayOutputStream backup = new ByteArrayOutputStream();
 
     public RecordedGroup(Protocol protocol) throws IOException {
-        cluster = SimulatedCluster.of(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, CoordinationMachine::new)
+        cluster = SimulatedCluster.of(
+                        simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, CoordinationMachine::new)
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
                         .compressSnapshots(true)

@@ -66,14 +66,16 @@ class RecordProperties {
                 random,
                 List.of(changes()),
                 DamagedRecordException.class,
-                bytes -> new JournalRecord(new Segment(file, 0), 0, bytes.length, 1, 1).changes(ByteBuffer.wrap(bytes)));
+                bytes ->
+                        new JournalRecord(new Segment(file, 0), 0, bytes.length, 1, 1).changes(ByteBuffer.wrap(bytes)));
     }
 
     @Property(tries = 200)
     void recordsInTheDatabase(@ForAll Random random) throws Exception {
-        checkBytes(random, List.of(Arrays.copyOf(new byte[] {0, 0, 0, 0, 0, 0, 0, 1}, 20)), IOException.class, bytes -> {
-            EntryRecord.decode("g", 1, 1, Sealed.seal(Keys.of(1, 1), bytes));
-        });
+        checkBytes(
+                random, List.of(Arrays.copyOf(new byte[] {0, 0, 0, 0, 0, 0, 0, 1}, 20)), IOException.class, bytes -> {
+                    EntryRecord.decode("g", 1, 1, Sealed.seal(Keys.of(1, 1), bytes));
+                });
         byte[] key = Keys.of(1, 0);
         byte[] group = new GroupRecord(new LogPosition(1, 1), 2, 1, VALUE).encode(key);
         checkBytes(random, List.of(group), IOException.class, bytes -> GroupRecord.decode("g", key, bytes));
@@ -118,10 +120,13 @@ class RecordProperties {
     void snapshots(@ForAll Random random) throws Exception {
         SnapshotMeta meta = new SnapshotMeta(3, 1, Membership.of(List.of(SELF)));
         byte[] header = SnapshotFile.encodeHeader(OWNER, meta, Optional.empty());
-        Bytes rest = Bytes.concat(List.of(VALUE, Bytes.wrap(SnapshotFile.encodeFooter(VALUE.length(), VALUE.crc32c()))));
+        Bytes rest =
+                Bytes.concat(List.of(VALUE, Bytes.wrap(SnapshotFile.encodeFooter(VALUE.length(), VALUE.crc32c()))));
         byte[] whole = Bytes.concat(List.of(Bytes.wrap(header), rest)).toArray();
         checkBytes(random, List.of(whole), IOException.class, bytes -> {
-            assertThat(SnapshotFile.read(OWNER, Files.write(file, bytes)).stored().meta())
+            assertThat(SnapshotFile.read(OWNER, Files.write(file, bytes))
+                            .stored()
+                            .meta())
                     .isEqualTo(meta);
         });
         checkBytes(random, List.of(Arrays.copyOfRange(header, 16, header.length - 4)), IOException.class, body -> {
@@ -129,7 +134,8 @@ class RecordProperties {
             byte[] start = withChecksum(sealed.putInt(body.length).put(body).array());
             SnapshotFile.read(
                     OWNER,
-                    Files.write(file, Bytes.concat(List.of(Bytes.wrap(start), rest)).toArray()));
+                    Files.write(
+                            file, Bytes.concat(List.of(Bytes.wrap(start), rest)).toArray()));
         });
     }
 

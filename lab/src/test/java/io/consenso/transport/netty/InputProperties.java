@@ -53,7 +53,8 @@ class InputProperties {
                 channel.writeInbound(Unpooled.wrappedBuffer(bytes));
                 // Zeros are records without a body, and four bytes of 0xFF are their own checksum.
                 assertThat(channel.inboundMessages().stream().map(byte[].class::cast))
-                        .allMatch(body -> body.length == 0 || Bytes.wrap(body).equals(Bytes.wrap(BODY)) || body.length == 4);
+                        .allMatch(body ->
+                                body.length == 0 || Bytes.wrap(body).equals(Bytes.wrap(BODY)) || body.length == 4);
             } finally {
                 channel.finishAndReleaseAll();
             }
@@ -77,7 +78,8 @@ class InputProperties {
 
     @Property(tries = 200)
     void settingsOfNameServers(@ForAll Random random) throws Exception {
-        String sample = "nameserver 127.0.0.1\nnameserver ::1 ; two\nsearch a.example b.example\noptions ndots:5 edns0\n";
+        String sample =
+                "nameserver 127.0.0.1\nnameserver ::1 ; two\nsearch a.example b.example\noptions ndots:5 edns0\n";
         checkText(random, List.of(sample), text -> {
             Files.writeString(file, text, UTF_8);
             List<List<String>> settings = withoutError(() -> HostsFile.lines(file, words -> words.size() > 1));
