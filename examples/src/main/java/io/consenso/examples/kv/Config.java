@@ -34,9 +34,11 @@ final class Config {
         if (!found.containsKey(MAXMEMORY)) {
             return Call.answered(describe(found, clients, 0));
         }
-        return Call.ofUsage(false, answer -> Usage.of(answer)
-                .map(usage -> describe(found, clients, usage.bytesMax()))
-                .orElse(answer));
+        return Call.ofUsage(
+                false,
+                answer -> Usage.of(answer)
+                        .map(usage -> describe(found, clients, usage.bytesMax()))
+                        .orElse(answer));
     }
 
     /** Maps each requested setting to its name in the reply. That is the word of the client, unless it is a pattern. */

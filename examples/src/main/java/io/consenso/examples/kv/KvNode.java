@@ -104,8 +104,22 @@ final class KvNode implements Closeable {
                 boolean replaceLostStorage,
                 boolean join,
                 boolean isSwitched) {
-            this(network, resp, http, data, engine, reads, replica, storage, formWithout, witnesses,
-                    replaceLostStorage, join, isSwitched, NodeOptions.defaults(), OptionalLong.empty());
+            this(
+                    network,
+                    resp,
+                    http,
+                    data,
+                    engine,
+                    reads,
+                    replica,
+                    storage,
+                    formWithout,
+                    witnesses,
+                    replaceLostStorage,
+                    join,
+                    isSwitched,
+                    NodeOptions.defaults(),
+                    OptionalLong.empty());
         }
     }
 
@@ -127,7 +141,8 @@ final class KvNode implements Closeable {
         NodeOptions limits = settings.node().toBuilder()
                 .connectionsMax(connections - connections / 2)
                 .build();
-        Node node = opened(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
+        Node node =
+                opened(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
         KvStore store = new KvStore();
         Replica.Builder builder = node.replica(GROUP);
         if (settings.join()) {
@@ -166,7 +181,8 @@ final class KvNode implements Closeable {
     static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {
         Map<String, InetSocketAddress> all = HostPort.parsePeers(peers);
         if (!all.containsKey(id)) {
-            throw new IllegalArgumentException("--id " + ForeignText.line(id) + " is not among --peers " + HostPort.showPeers(all));
+            throw new IllegalArgumentException(
+                    "--id " + ForeignText.line(id) + " is not among --peers " + HostPort.showPeers(all));
         }
         Map<PeerId, InetSocketAddress> byId = new HashMap<>();
         all.forEach((name, address) -> byId.put(PeerId.of(name), address));
@@ -183,7 +199,8 @@ final class KvNode implements Closeable {
     }
 
     /** Opens the storage first, because its message is clear if the node already runs. */
-    private static Node open(NettyOptions network, Path data, RocksOptions options, NodeOptions limits, boolean isSwitched)
+    private static Node open(
+            NettyOptions network, Path data, RocksOptions options, NodeOptions limits, boolean isSwitched)
             throws IOException {
         Storage storage = RocksStorage.at(data, options).open(network.self());
         try {
@@ -230,7 +247,11 @@ final class KvNode implements Closeable {
 
         @Override
         public void onMembership(Membership members) {
-            LOG.info("{}: the members are {}{}", self, ForeignText.line(members.toString()), members.contains(self) ? "" : ", without this node");
+            LOG.info(
+                    "{}: the members are {}{}",
+                    self,
+                    ForeignText.line(members.toString()),
+                    members.contains(self) ? "" : ", without this node");
         }
 
         @Override

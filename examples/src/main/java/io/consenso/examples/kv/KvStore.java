@@ -84,7 +84,10 @@ public final class KvStore implements StateMachine {
             // Until the version rises, a member with an earlier build may apply this command, too.
             return within(COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
                     .encode();
-        } catch (IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException | ArithmeticException malformed) {
+        } catch (IndexOutOfBoundsException
+                | IllegalArgumentException
+                | IllegalStateException
+                | ArithmeticException malformed) {
             return NOT_A_COMMAND.encode();
         }
     }
@@ -161,7 +164,8 @@ public final class KvStore implements StateMachine {
                         command.args().subList(1, command.args().size()),
                         command.arg(0).toLong());
             case EXPIRE -> expire(command.arg(0), command.arg(1).toLong(), 0);
-            case EXPIRE_IF -> expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0));
+            case EXPIRE_IF ->
+                expire(command.arg(0), command.arg(1).toLong(), command.arg(2).get(0));
             case PERSIST -> new Reply.Int(persist(command.arg(0)) ? 1 : 0);
             case TTL -> timeToLive(command.arg(0), command.arg(1).toLong());
             case TICK -> Reply.Status.OK;

@@ -180,7 +180,9 @@ final class Pipeline {
             boolean isShort = !isScan && command.op() != Op.USAGE && bytes <= LOGGED_READ_BYTES_MAX;
             return isShort && reserve(slot, bytes, false) && propose(slot, command);
         }
-        return (!isScan || inQuery == 0) && reserveAnswer(slot, isScan || command.valuesInReply() > 0) && query(slot, store);
+        return (!isScan || inQuery == 0)
+                && reserveAnswer(slot, isScan || command.valuesInReply() > 0)
+                && query(slot, store);
     }
 
     private boolean startHere(Slot slot, Call.Action action) {
@@ -289,7 +291,8 @@ final class Pipeline {
             }
             started.remove();
             if (!isClosed) {
-                writer.write(slot.call instanceof Call.Store store ? store.finish().apply(reply) : reply, slot.isResp3);
+                writer.write(
+                        slot.call instanceof Call.Store store ? store.finish().apply(reply) : reply, slot.isResp3);
             }
             finish(slot, reply);
         }

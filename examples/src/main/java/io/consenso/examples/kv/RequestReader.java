@@ -120,7 +120,9 @@ final class RequestReader {
             isLineComplete = isInline() ? next == '\n' : lineLength > 1 && line[lineLength - 2] == '\r';
             if (!isLineComplete && lineLength > LINE_BYTES_MAX) {
                 throw new ProtocolViolation("too big "
-                        + (isInline() ? "inline request" : wordsMissing == 0 ? "mbulk count string" : "bulk count string"));
+                        + (isInline()
+                                ? "inline request"
+                                : wordsMissing == 0 ? "mbulk count string" : "bulk count string"));
             }
         }
         return isLineComplete;

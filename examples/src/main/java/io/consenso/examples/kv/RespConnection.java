@@ -64,7 +64,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     record Shared(Backend backend, ReadMode reads, ClientMemory clients) {}
 
     RespConnection(
-            Channel channel, Shared shared, Session session, ClientMemory.Account account, ReadyConnections connections) {
+            Channel channel,
+            Shared shared,
+            Session session,
+            ClientMemory.Account account,
+            ReadyConnections connections) {
         this.channel = channel;
         this.connections = connections;
         this.account = account;
@@ -119,7 +123,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
         boolean any = false;
         try {
             // A request that queues for memory keeps its place, so nothing else may take any.
-            while (!hasEnded && !input.isEmpty() && !pipeline.isFull() && !(account.isQueued() && pipeline.hasWaiting())) {
+            while (!hasEnded
+                    && !input.isEmpty()
+                    && !pipeline.isFull()
+                    && !(account.isQueued() && pipeline.hasWaiting())) {
                 ByteBuf data = input.getFirst();
                 if (!hasSlot && !data.isReadable()) {
                     input.remove().release();

@@ -52,8 +52,8 @@ final class Session {
             throw Refusal.notAnInteger();
         }
         if (number != number.intValue()) {
-            throw new Refusal("ERR value is out of range, value must between " + Integer.MIN_VALUE + " and "
-                    + Integer.MAX_VALUE);
+            throw new Refusal(
+                    "ERR value is out of range, value must between " + Integer.MIN_VALUE + " and " + Integer.MAX_VALUE);
         }
         if (number != 0) {
             throw new Refusal("ERR DB index is out of range");

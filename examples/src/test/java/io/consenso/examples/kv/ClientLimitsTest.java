@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the bounds on the memory of clients. The test runs the connections and the store, on one thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // embedded channels complete at once
 class ClientLimitsTest {
     private static final int POOL_BYTES = 1 << 20;
     private static final String LONG = "v".repeat(100_000);
@@ -80,7 +81,9 @@ class ClientLimitsTest {
             channel.runPendingTasks();
             if (!unread.isEmpty() && (reads || !channel.isOpen())) {
                 unread.remove().setSuccess();
-            } else if (unsent.isReadable() && channel.isOpen() && channel.config().isAutoRead()) {
+            } else if (unsent.isReadable()
+                    && channel.isOpen()
+                    && channel.config().isAutoRead()) {
                 channel.writeInbound(unsent.readRetainedSlice(Math.min(8 << 10, unsent.readableBytes())));
             } else {
                 return false;
@@ -179,7 +182,8 @@ class ClientLimitsTest {
         assertThat(log).containsExactly(Op.SET, Op.GET);
         log.clear();
         assertThat(call(request("SET", "k", LONG) + "MGET k k\n")).endsWith(bulk(LONG));
-        assertThat(call("SET a 2\nMGET" + " k".repeat(100_000 / 4) + "\n")).startsWith("+OK\r\n-ERR reply longer than ");
+        assertThat(call("SET a 2\nMGET" + " k".repeat(100_000 / 4) + "\n"))
+                .startsWith("+OK\r\n-ERR reply longer than ");
         assertThat(log).containsExactly(Op.SET, Op.SET);
     }
 
@@ -204,7 +208,8 @@ class ClientLimitsTest {
         settle();
         assertThat(client.received.toString())
                 .startsWith("+OK\r\n" + bulk(LONG))
-                .endsWith("-TRYAGAIN the node has no memory for the reply\r\n-UNKNOWN the node has no memory for the reply\r\n");
+                .endsWith(
+                        "-TRYAGAIN the node has no memory for the reply\r\n-UNKNOWN the node has no memory for the reply\r\n");
     }
 
     @Test
@@ -223,7 +228,8 @@ class ClientLimitsTest {
         List<Client> deaf = Stream.generate(this::connect).limit(20).toList();
         deaf.forEach(client -> client.send("GET k\n".repeat(20)).reads = false);
         settle();
-        assertThat(call("SET a 1\nGET a\nINCR a\n".repeat(20))).isEqualTo(("+OK\r\n" + bulk("1") + ":2\r\n").repeat(20));
+        assertThat(call("SET a 1\nGET a\nINCR a\n".repeat(20)))
+                .isEqualTo(("+OK\r\n" + bulk("1") + ":2\r\n").repeat(20));
         Client patient = connect().send("GET k\n");
         check(RespConnection.QUEUED_CHECKS_MAX - 1);
         assertThat(patient.received).hasToString(bulk(LONG));
@@ -291,7 +297,10 @@ class ClientLimitsTest {
             expected.add(answers.toString());
         }
         settle();
-        assertThat(clients.stream().map(client -> client.received.toString()).toList().equals(expected))
+        assertThat(clients.stream()
+                        .map(client -> client.received.toString())
+                        .toList()
+                        .equals(expected))
                 .isTrue();
         assertThat(lentBytesMax).isBetween(POOL_BYTES / 2L, 2L * POOL_BYTES);
     }

@@ -49,13 +49,37 @@ class KvParserProperties {
     @Provide
     Arbitrary<String> streams() {
         return joined(
-                "*1\r\n", "*2\r\n", "$1\r\n", "$0\r\n", "a\r\n", "\r\n", "\n", "\r", "*", "$", "-1", "999", "2147483648",
-                " ", "\"", "'", "\\", "\\x4", "\0", "\u00ff", "x".repeat(200));
+                "*1\r\n",
+                "*2\r\n",
+                "$1\r\n",
+                "$0\r\n",
+                "a\r\n",
+                "\r\n",
+                "\n",
+                "\r",
+                "*",
+                "$",
+                "-1",
+                "999",
+                "2147483648",
+                " ",
+                "\"",
+                "'",
+                "\\",
+                "\\x4",
+                "\0",
+                "\u00ff",
+                "x".repeat(200));
     }
 
     @Provide
     Arbitrary<List<String>> words() {
-        return Arbitraries.strings().withCharRange('\0', '\u00ff').ofMaxLength(20).list().ofMinSize(1).ofMaxSize(5);
+        return Arbitraries.strings()
+                .withCharRange('\0', '\u00ff')
+                .ofMaxLength(20)
+                .list()
+                .ofMinSize(1)
+                .ofMaxSize(5);
     }
 
     @Provide
@@ -65,7 +89,8 @@ class KvParserProperties {
                 Arbitraries.bigIntegers()
                         .between(BigInteger.valueOf(-2), BigInteger.TWO)
                         .flatMap(step -> Arbitraries.longs()
-                                .map(number -> BigInteger.valueOf(number).add(step).toString())));
+                                .map(number ->
+                                        BigInteger.valueOf(number).add(step).toString())));
     }
 
     /** Returns the requests and the error. The data arrives in pieces, and memory is refused at random. */
@@ -86,7 +111,8 @@ class KvParserProperties {
                     if (words != null) {
                         found.add(words);
                         assertThat(reader.collectTakenBytes())
-                                .isGreaterThanOrEqualTo(words.stream().mapToLong(Bytes::length).sum());
+                                .isGreaterThanOrEqualTo(
+                                        words.stream().mapToLong(Bytes::length).sum());
                     }
                 }
             }
@@ -101,7 +127,8 @@ class KvParserProperties {
     @Property(seed = "1")
     void requestsDependNeitherOnPiecesNorOnPauses(
             @ForAll("streams") String stream, @ForAll @IntRange(min = 1, max = 9) int pieceBytes, @ForAll long seed) {
-        assertThat(read(stream, pieceBytes, new Random(seed))).isEqualTo(read(stream, Integer.MAX_VALUE, new Random(1)));
+        assertThat(read(stream, pieceBytes, new Random(seed)))
+                .isEqualTo(read(stream, Integer.MAX_VALUE, new Random(1)));
     }
 
     @Property(seed = "1")
@@ -179,9 +206,11 @@ class KvParserProperties {
         damaged[position % damaged.length] = value;
         KvStore store = new KvStore();
         try {
-            store.restore(new ByteArrayInputStream(isCut ? Arrays.copyOf(damaged, position % damaged.length) : damaged));
+            store.restore(
+                    new ByteArrayInputStream(isCut ? Arrays.copyOf(damaged, position % damaged.length) : damaged));
         } catch (IOException refused) {
-            assertThat(refused instanceof EOFException || refused.getMessage().contains("snapshot")).isTrue();
+            assertThat(refused instanceof EOFException || refused.getMessage().contains("snapshot"))
+                    .isTrue();
             return;
         }
         assertThat(isCut).isFalse();

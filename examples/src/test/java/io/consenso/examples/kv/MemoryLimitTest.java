@@ -27,7 +27,8 @@ class MemoryLimitTest {
 
     private Reply run(Op op, Object... args) {
         List<Bytes> encoded = Stream.of(args)
-                .map(arg -> arg instanceof Number number ? Bytes.ofLong(number.longValue()) : Bytes.ofUtf8((String) arg))
+                .map(arg ->
+                        arg instanceof Number number ? Bytes.ofLong(number.longValue()) : Bytes.ofUtf8((String) arg))
                 .toList();
         return run(new KvCommand(op, encoded));
     }

@@ -68,13 +68,11 @@ final class OddRequests {
     /** Returns a scan that fails or finds all keys at once. */
     private List<String> scan() {
         String cursor = oneOf("0", "0", "0", "00", "+0", "-0", "", " 0", "0 ", "x", "-", "18446744073709551616");
-        return with(
-                List.of("SCAN", cursor, "COUNT", "100000"),
-                () -> switch (random.nextInt(8)) {
-                    case 0 -> List.of("count", oneOf("0", "-1", "x", "", "1000000"));
-                    case 1 -> List.of("NO", "NO");
-                    default -> List.of(anyCase("MATCH"), pattern());
-                });
+        return with(List.of("SCAN", cursor, "COUNT", "100000"), () -> switch (random.nextInt(8)) {
+            case 0 -> List.of("count", oneOf("0", "-1", "x", "", "1000000"));
+            case 1 -> List.of("NO", "NO");
+            default -> List.of(anyCase("MATCH"), pattern());
+        });
     }
 
     private List<String> flush() {
@@ -107,7 +105,8 @@ final class OddRequests {
             case 4 -> isRedis72 ? List.of("HELLO", "2", anyCase("SETNAME"), name) : List.of("HELLO");
             case 5 -> List.of("CLIENT", anyCase("SETNAME"), name);
             case 6 -> List.of("CLIENT", anyCase(oneOf("GETNAME", "GETNAME", "ID", "NOTHING")));
-            case 7 -> isRedis72 ? List.of("CLIENT", "SETINFO", oneOf("lib-name", "LIB-VER", "no"), name) : List.of("PING");
+            case 7 ->
+                isRedis72 ? List.of("CLIENT", "SETINFO", oneOf("lib-name", "LIB-VER", "no"), name) : List.of("PING");
             case 8 -> List.of("COMMAND", oneOf("COUNT", "NOTHING"));
             default -> with(List.of(oneOf("NOTHING", "\u00c5\u00bfET", "", "n".repeat(200))), () -> List.of(value()));
         };
@@ -158,7 +157,18 @@ final class OddRequests {
     private String number() {
         return random.nextBoolean()
                 ? Integer.toString(random.nextInt(20) - 10)
-                : oneOf(MAX, MIN, "9223372036854775808", "-9223372036854775809", "+1", "01", "-0", " 1", "1.0", "", "-");
+                : oneOf(
+                        MAX,
+                        MIN,
+                        "9223372036854775808",
+                        "-9223372036854775809",
+                        "+1",
+                        "01",
+                        "-0",
+                        " 1",
+                        "1.0",
+                        "",
+                        "-");
     }
 
     /** Returns a time that is invalid, over, or too long to pass during the test. Two long ones are far apart. */

@@ -107,7 +107,8 @@ class RedisComparisonTest {
             reset();
             Random random = new Random(seed);
             OddRequests odd = new OddRequests(random, isRedis72);
-            List<List<String>> requests = Stream.generate(odd::next).limit(REQUESTS).toList();
+            List<List<String>> requests =
+                    Stream.generate(odd::next).limit(REQUESTS).toList();
             try (RespClient theirs = new RespClient(redisPort);
                     RespClient ours = new RespClient(port)) {
                 for (List<String> words : requests) {
@@ -137,8 +138,10 @@ class RedisComparisonTest {
 
     private static String comparable(String name, String reply) {
         return switch (name) {
-            case "KEYS", "SCAN" -> Stream.of(reply.split("(?=\\$\\d+\r\n)")).sorted().toList().toString();
-            case "HELLO" -> reply.replaceFirst("\\$\\d\r\n7\\.[0-9.]+", "version").replaceFirst("id\r\n:\\d+", "id");
+            case "KEYS", "SCAN" ->
+                Stream.of(reply.split("(?=\\$\\d+\r\n)")).sorted().toList().toString();
+            case "HELLO" ->
+                reply.replaceFirst("\\$\\d\r\n7\\.[0-9.]+", "version").replaceFirst("id\r\n:\\d+", "id");
             case "CLIENT", "COMMAND" -> reply.replaceFirst("^:\\d+", "number");
             default -> reply;
         };

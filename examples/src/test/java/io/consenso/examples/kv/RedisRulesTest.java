@@ -51,7 +51,8 @@ class RedisRulesTest {
     @ParameterizedTest
     @ValueSource(strings = {"POST / HTTP/1.1", "post", "GET /x HTTP/1.1", "PUT / HTTP/1.0", "Host: localhost:6379"})
     void httpClosesTheConnectionBeforeItsBodyRuns(String line) throws IOException {
-        assertThat(raw(line + "\r\nContent-Type: text/plain\r\n\r\nSET k v\r\n")).isEmpty();
+        assertThat(raw(line + "\r\nContent-Type: text/plain\r\n\r\nSET k v\r\n"))
+                .isEmpty();
         assertThat(replica.commands()).isZero();
     }
 
@@ -62,7 +63,8 @@ class RedisRulesTest {
 
     @Test
     void linesEndWithALineFeedAndHoldAnyBytes() throws IOException {
-        assertThat(raw("PING\nECHO \u00ff\u00fe\nECHO a\fb\n")).isEqualTo("+PONG\r\n" + bulk("\u00ff\u00fe") + bulk("a\fb"));
+        assertThat(raw("PING\nECHO \u00ff\u00fe\nECHO a\fb\n"))
+                .isEqualTo("+PONG\r\n" + bulk("\u00ff\u00fe") + bulk("a\fb"));
         assertThat(raw("+PING\r\n")).startsWith("-ERR unknown command '+PING'");
         assertThat(raw("*-5\r\n*0\r\n*1\r\n$4\r\nPINGxx")).isEqualTo("+PONG\r\n");
         assertThat(raw("*1\r\n:4\r\n")).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
@@ -88,9 +90,12 @@ class RedisRulesTest {
 
     @Test
     void timesToLive() throws IOException {
-        assertThat(raw("SET k v EX x EX 20\nTTL k\nSET k v EX x NO\n")).isEqualTo("+OK\r\n:20\r\n-ERR syntax error\r\n");
+        assertThat(raw("SET k v EX x EX 20\nTTL k\nSET k v EX x NO\n"))
+                .isEqualTo("+OK\r\n:20\r\n-ERR syntax error\r\n");
         assertThat(raw("EXPIRE k -9223372036854776\n")).isEqualTo("-ERR invalid expire time in 'expire' command\r\n");
-        assertThat(raw("EXPIRE k 30 NX\nEXPIRE k 10 GT\nEXPIRE k 10 xx lt\nTTL k\nPERSIST k\nEXPIRE k 9 GT\nEXPIRE k 9 LT\n"))
+        assertThat(
+                        raw(
+                                "EXPIRE k 30 NX\nEXPIRE k 10 GT\nEXPIRE k 10 xx lt\nTTL k\nPERSIST k\nEXPIRE k 9 GT\nEXPIRE k 9 LT\n"))
                 .isEqualTo(":0\r\n:0\r\n:1\r\n:10\r\n:1\r\n:0\r\n:1\r\n");
         assertThat(raw("EXPIRE k 1 GT LT\n")).startsWith("-ERR GT and LT options");
         assertThat(raw("EXPIRE k 1 SOON\n")).isEqualTo("-ERR Unsupported option SOON\r\n");

@@ -68,7 +68,9 @@ final class RespClient implements Closeable {
             }
         }
         char kind = reply.charAt(0);
-        int count = "$=*~%".indexOf(kind) < 0 ? -1 : Integer.parseInt(reply.substring(1).strip());
+        int count = "$=*~%".indexOf(kind) < 0
+                ? -1
+                : Integer.parseInt(reply.substring(1).strip());
         if (kind == '$' || kind == '=') {
             return count < 0 ? reply.toString() : reply + new String(in.readNBytes(count + 2), ISO_8859_1);
         }

@@ -45,7 +45,10 @@ class RespServerTest {
     @BeforeEach
     void start() throws IOException {
         server = RespServer.bind(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), replica.backend(), ReadMode.LINEARIZABLE, ClientMemory.ofHeap(100));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                replica.backend(),
+                ReadMode.LINEARIZABLE,
+                ClientMemory.ofHeap(100));
     }
 
     @AfterEach
@@ -186,7 +189,8 @@ class RespServerTest {
         assertThat(call("CLIENT", "SETINFO", "NO-SUCH", "x")).startsWith("-ERR Unrecognized option");
         assertThat(call("COMMAND", "COUNT")).isEqualTo(":40\r\n");
         assertThat(call("COMMAND", "DOCS")).isEqualTo("*0\r\n");
-        assertThat(call("COMMAND")).startsWith("*40\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
+        assertThat(call("COMMAND"))
+                .startsWith("*40\r\n*6\r\n$3\r\nget\r\n:2\r\n*2\r\n+readonly\r\n+fast\r\n:1\r\n:1\r\n:1\r\n");
         assertThat(call("CONFIG", "GET", "save")).isEqualTo("*2\r\n$4\r\nsave\r\n$0\r\n\r\n");
         assertThat(call("CONFIG", "GET", "appendonly")).isEqualTo("*2\r\n$10\r\nappendonly\r\n$3\r\nyes\r\n");
         assertThat(call("CONFIG", "GET", "no-such")).isEqualTo("*0\r\n");
