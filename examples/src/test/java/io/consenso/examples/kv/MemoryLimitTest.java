@@ -163,8 +163,14 @@ class MemoryLimitTest {
         Reference.reachabilityFence(store);
     }
 
+    /** The serial collector removes all garbage only in every fourth run. */
     private static long usedHeap() {
-        System.gc();
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        Runtime runtime = Runtime.getRuntime();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
+        }
+        return least;
     }
 }
