@@ -177,12 +177,12 @@ final class Ordering {
 
     /** Returns about how many bytes of waiting commands {@link #propose(Engine, long)} would put into entries. */
     long nextBytes() {
-        long room = entries.isFree() ? ENTRIES_IN_FLIGHT_MAX - inFlight.size() - unaccepted.size() : 0;
+        int room = entries.isFree() ? ENTRIES_IN_FLIGHT_MAX - inFlight.size() - unaccepted.size() : 0;
         return room <= 0
                 ? 0
                 : Math.min(
                         memberBytes + remoteBytes + proposals.unsentBytes(),
-                        room * parts.options().batchBytesMax());
+                        (long) room * parts.options().batchBytesMax());
     }
 
     /** Proposes as many entries as may be in progress. */

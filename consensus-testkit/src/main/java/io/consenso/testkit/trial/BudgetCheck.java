@@ -87,7 +87,7 @@ final class BudgetCheck {
     }
 
     private long allowance(Use use) {
-        long guaranteed = ACCOUNTS_MAX * MemoryBudget.GUARANTEED_BYTES + (use == Use.INBOX ? SMALL_FRAMES_BYTES : 0);
+        long guaranteed = ACCOUNTS_MAX * MemoryBudget.GUARANTEED_BYTES + (use.equals(Use.INBOX) ? SMALL_FRAMES_BYTES : 0);
         // A leader reserves for two entries at once, before it knows their length.
         return groups.size() * guaranteed + 2 * itemBytesMax;
     }
@@ -113,7 +113,7 @@ final class BudgetCheck {
     private List<String> held(PeerId peer, boolean withCaches) {
         return budget(peer).stream()
                 .flatMap(budget -> Use.all().stream()
-                        .filter(use -> withCaches || (use != Use.CACHE && use != Use.STORED_REPLIES))
+                        .filter(use -> withCaches || !List.of(Use.CACHE, Use.STORED_REPLIES).contains(use))
                         .filter(use -> budget.usedBytes(use) != 0)
                         .map(use -> budget.usedBytes(use) + " bytes of " + use))
                 .toList();

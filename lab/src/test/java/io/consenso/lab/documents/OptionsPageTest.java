@@ -149,7 +149,7 @@ class OptionsPageTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            replies that a group stores,   runtime.Sessions,               REPLY_BYTES_MAX
+            replies that a group stores,   runtime.ReplyMemory,            BYTES_MAX
             stored replies of an idle,     runtime.Sessions,               REPLY_MILLIS_MAX
             sessions of a group,           runtime.Sessions,               SESSIONS_MAX
             the message of Rejected,       ConsensusException$Rejected,    MESSAGE_LENGTH_MAX

@@ -347,8 +347,8 @@ final class PaxosMutants {
                         "learned-record-is-no-promise",
                         "A replica that stores a record has promised its ballot.",
                         "Learner",
-                        "node.promise(Math.max(node.promised(), entry.epoch())); } else {",
-                        "} else {",
+                        "node.promise(Math.max(node.promised(), entry.epoch())); } else if",
+                        "} else if",
                         "LearnerScenarioTest#p12_aLearnedRecordIsAPromiseToo"),
                 mutant(
                         "hole-passed-over",
