@@ -330,8 +330,8 @@ final class ClientServer implements Transport.Receiver {
         snapshots.onRequest(
                 client,
                 request,
-                (chunk, data) ->
-                        part.complete(hasRoom(client, data) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
+                (chunk, data) -> part.complete(
+                        hasRoom(client, data) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
         return part;
     }
 
@@ -384,7 +384,9 @@ final class ClientServer implements Transport.Receiver {
     private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        String message = cause instanceof ConsensusException ? String.valueOf(cause.getMessage()) : ForeignText.line(cause.toString());
+        String message = cause instanceof ConsensusException
+                ? String.valueOf(cause.getMessage())
+                : ForeignText.line(cause.toString());
         return ClientReply.newBuilder()
                 .setFailure(
                         ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));

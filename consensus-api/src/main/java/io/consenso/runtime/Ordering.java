@@ -104,7 +104,8 @@ final class Ordering {
 
     /** If no block of the same origin waits, one of any size fits. */
     private boolean fits(long waitingBytes, CommandBlock block) {
-        return waitingBytes == 0 || waitingBytes + block.size() <= parts.options().pendingBytesMax();
+        return waitingBytes == 0
+                || waitingBytes + block.size() <= parts.options().pendingBytesMax();
     }
 
     /**

@@ -38,7 +38,11 @@ final class ReadAhead implements LogView {
 
     /** All entries from one index to another (exclusive), or why they could not be read above this floor. */
     private record Part(
-            long from, long until, List<Entry> entries, LogPosition floor, @Nullable UncheckedIOException failure) {}
+            long from,
+            long until,
+            List<Entry> entries,
+            LogPosition floor,
+            @Nullable UncheckedIOException failure) {}
 
     /** @param wake runs the loop on another thread */
     ReadAhead(LogTail tail, Host.Lane lane, MemoryBudget budget, Runnable wake) {
@@ -86,7 +90,8 @@ final class ReadAhead implements LogView {
     private void readAll(Map<Long, Long> asked) {
         List<Part> read = new ArrayList<>();
         asked.forEach((from, bytesMax) -> read.add(read(from, bytesMax)));
-        long bytes = read.stream().mapToLong(part -> Entry.sizeOf(part.entries())).sum();
+        long bytes =
+                read.stream().mapToLong(part -> Entry.sizeOf(part.entries())).sum();
         account.acquire(Math.max(0, bytes - account.heldBytes()));
         arrived = read;
         wake.run();
@@ -96,7 +101,8 @@ final class ReadAhead implements LogView {
         LogPosition floor = tail.floor();
         try {
             List<Entry> entries = tail.entries(from, Long.MAX_VALUE, bytesMax);
-            long last = entries.isEmpty() ? from : entries.get(entries.size() - 1).index();
+            long last =
+                    entries.isEmpty() ? from : entries.get(entries.size() - 1).index();
             return new Part(from, last + 1, entries, floor, null);
         } catch (UncheckedIOException e) {
             return new Part(from, from + 1, List.of(), floor, e);

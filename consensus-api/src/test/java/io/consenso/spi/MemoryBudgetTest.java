@@ -95,7 +95,8 @@ final class MemoryBudgetTest {
     @Test
     void aShareIsExceededByAtMostOneItemAndTheGuarantees() {
         Random random = new Random(1);
-        List<Account> accounts = Stream.generate(() -> budget.open(USE)).limit(300).toList();
+        List<Account> accounts =
+                Stream.generate(() -> budget.open(USE)).limit(300).toList();
         long bound = budget.bytesMax(USE) + MIB + accounts.size() * (long) MemoryBudget.GUARANTEED_BYTES;
         long highest = 0;
         for (int step = 0; step < 50_000; step++) {

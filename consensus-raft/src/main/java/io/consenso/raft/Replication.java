@@ -174,7 +174,8 @@ final class Replication {
         } else {
             boolean isLoaded = true;
             while (isLoaded && peer.mayAppend(last)) {
-                isLoaded = !appendNext(peer, last, node.options().entriesBytesMax()).isEmpty();
+                isLoaded = !appendNext(peer, last, node.options().entriesBytesMax())
+                        .isEmpty();
             }
         }
     }
@@ -182,7 +183,8 @@ final class Replication {
     private void replicateInSteps(PeerProgress peer, long last) {
         CatchUpPace pace = peer.pace();
         if (pace.tryBeginStep(node.log().lastIndex(), node.now())) {
-            long until = node.log().load(peer.next(), Math.min(pace.leftBytes(), node.options().inFlightBytesMax()));
+            long until = node.log()
+                    .load(peer.next(), Math.min(pace.leftBytes(), node.options().inFlightBytesMax()));
             if (until <= peer.next()) {
                 // The runtime polls when it has read the entries. The step then begins again.
                 return;

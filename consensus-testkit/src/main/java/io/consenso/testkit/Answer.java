@@ -25,7 +25,9 @@ record Answer(String asked, String text) {
         } catch (Exception e) {
             return new Answer(
                     asked,
-                    THROWS + show(Bytes.ofUtf8(String.valueOf(History.rejectedBy(e).getMessage()))));
+                    THROWS
+                            + show(Bytes.ofUtf8(
+                                    String.valueOf(History.rejectedBy(e).getMessage()))));
         }
     }
 

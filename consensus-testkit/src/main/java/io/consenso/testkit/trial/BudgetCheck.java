@@ -67,8 +67,8 @@ final class BudgetCheck {
         wasExhausted |= budget.refusals() > 0;
         for (Use use : Use.all()) {
             if (budget.usedBytes(use) > budget.bytesMax(use) + allowance(use)) {
-                return Optional.of("has " + budget.usedBytes(use) + " bytes of " + use + " in a share of "
-                        + budget.bytesMax(use));
+                return Optional.of(
+                        "has " + budget.usedBytes(use) + " bytes of " + use + " in a share of " + budget.bytesMax(use));
             }
         }
         List<Status> running = replicas(peer).stream()
@@ -87,7 +87,8 @@ final class BudgetCheck {
     }
 
     private long allowance(Use use) {
-        long guaranteed = ACCOUNTS_MAX * MemoryBudget.GUARANTEED_BYTES + (use.equals(Use.INBOX) ? SMALL_FRAMES_BYTES : 0);
+        long guaranteed =
+                ACCOUNTS_MAX * MemoryBudget.GUARANTEED_BYTES + (use.equals(Use.INBOX) ? SMALL_FRAMES_BYTES : 0);
         // A leader reserves for two entries at once, before it knows their length.
         return groups.size() * guaranteed + 2 * itemBytesMax;
     }
@@ -113,7 +114,8 @@ final class BudgetCheck {
     private List<String> held(PeerId peer, boolean withCaches) {
         return budget(peer).stream()
                 .flatMap(budget -> Use.all().stream()
-                        .filter(use -> withCaches || !List.of(Use.CACHE, Use.STORED_REPLIES).contains(use))
+                        .filter(use -> withCaches
+                                || !List.of(Use.CACHE, Use.STORED_REPLIES).contains(use))
                         .filter(use -> budget.usedBytes(use) != 0)
                         .map(use -> budget.usedBytes(use) + " bytes of " + use))
                 .toList();

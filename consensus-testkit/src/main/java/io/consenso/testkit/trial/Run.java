@@ -117,7 +117,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                     (engine, machines) -> cluster.furtherGroup(name, engine, machines)));
         }
         budgets = new BudgetCheck(
-                trial, nodes, environment, groups.stream().map(GroupChecks::cluster).toList());
+                trial,
+                nodes,
+                environment,
+                groups.stream().map(GroupChecks::cluster).toList());
     }
 
     private boolean letsNodesLeave() {

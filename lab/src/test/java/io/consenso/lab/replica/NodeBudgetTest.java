@@ -92,7 +92,8 @@ class NodeBudgetTest extends ReplicaTest {
         process.start();
         run(1);
         List<Client> opened = new ArrayList<>();
-        process.run(() -> opened.add(Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host())));
+        process.run(
+                () -> opened.add(Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host())));
         Remote remote = new Remote(process, opened.get(0));
         cluster.await(remote.call(client -> client.propose(SMALL)), SOON);
         return remote;
@@ -170,7 +171,8 @@ class NodeBudgetTest extends ReplicaTest {
         var forwards = recordForwards(follower);
         Bytes command = Bytes.wrap(new byte[ITEM_BYTES / 2]);
 
-        many(18, () -> cluster.propose(follower, command)).forEach(answer -> cluster.await(answer, Duration.ofMillis(90)));
+        many(18, () -> cluster.propose(follower, command))
+                .forEach(answer -> cluster.await(answer, Duration.ofMillis(90)));
 
         assertThat(forwards).hasSize(18);
     }
@@ -271,14 +273,15 @@ class NodeBudgetTest extends ReplicaTest {
         PeerId leader = startGroups(1, 1);
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
 
-        node(leader).run(() -> replica(leader).batch(() -> {
-            for (String text : List.of("a", "cancelled", "b", "cancelled", "c", "d")) {
-                answers.add(replica(leader).propose(Bytes.ofUtf8(text)));
-                if (text.equals("cancelled")) {
-                    answers.remove(answers.size() - 1).cancel(true);
-                }
-            }
-        }));
+        node(leader)
+                .run(() -> replica(leader).batch(() -> {
+                    for (String text : List.of("a", "cancelled", "b", "cancelled", "c", "d")) {
+                        answers.add(replica(leader).propose(Bytes.ofUtf8(text)));
+                        if (text.equals("cancelled")) {
+                            answers.remove(answers.size() - 1).cancel(true);
+                        }
+                    }
+                }));
 
         assertThat(answers).map(answer -> cluster.await(answer, SOON).toLong()).containsExactly(2L, 3L, 4L, 5L);
         assertThat(texts(leader)).containsExactly("small", "a", "b", "c", "d");
@@ -291,7 +294,8 @@ class NodeBudgetTest extends ReplicaTest {
         PeerId leader = startGroups(1, 1);
         node(leader).disk().stall(Duration.ofSeconds(1));
         List<CompletableFuture<Bytes>> sent = new ArrayList<>();
-        node(leader).run(() -> Stream.of(SMALL, SMALL).map(replica(leader)::propose).forEach(sent::add));
+        node(leader)
+                .run(() -> Stream.of(SMALL, SMALL).map(replica(leader)::propose).forEach(sent::add));
         run(10);
 
         sent.forEach(future -> future.cancel(true));
