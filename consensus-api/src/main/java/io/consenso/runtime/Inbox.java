@@ -70,10 +70,20 @@ final class Inbox {
         return true;
     }
 
-    /** Takes memory for a chunk of a snapshot that another lane reads or writes. Returns what releases it. */
-    Optional<Runnable> holdChunk(int length) {
+    /** Takes memory for a chunk of a snapshot that another lane will read, if there is room. Returns what releases it. */
+    Optional<Runnable> tryHoldChunk(int length) {
         long bytes = (long) Math.max(0, length) + FRAME_COST_BYTES;
         return chunks.tryAcquire(bytes) ? Optional.of(() -> chunks.release(bytes)) : Optional.empty();
+    }
+
+    /**
+     * Keeps the memory of a received chunk that another lane will write. Returns what releases it. It is never refused,
+     * because its own frame may fill the share.
+     */
+    Runnable keepChunk(int length) {
+        long bytes = (long) length + FRAME_COST_BYTES;
+        chunks.acquire(bytes);
+        return () -> chunks.release(bytes);
     }
 
     boolean isEmpty() {

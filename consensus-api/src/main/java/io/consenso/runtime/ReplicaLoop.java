@@ -882,26 +882,19 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (request.hasNeed()) {
             supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
         } else {
-            withChunk(
-                    Math.min(request.getBytesMax(), parts.options().snapshotChunkBytes()),
-                    release -> snapshots.server().onRequest(from, request, release));
+            inbox.tryHoldChunk(Math.min(request.getBytesMax(), parts.options().snapshotChunkBytes()))
+                    .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
         }
     }
 
     private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
         if (!SnapshotSearch.isAnswer(chunk.header())) {
-            withChunk(chunk.rest().length(), release -> {
-                snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
-                snapshots.transfer().afterChunks(release);
-            });
+            Runnable release = inbox.keepChunk(chunk.rest().length());
+            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+            snapshots.transfer().afterChunks(release);
         } else if (repair != null) {
             repair.onAnswer(from, chunk.header());
         }
-    }
-
-    /** Handles a chunk if the budget has room for it. Otherwise it is requested again. */
-    private void withChunk(int length, Consumer<Runnable> handle) {
-        inbox.holdChunk(length).ifPresentOrElse(handle, framesDropped::incrementAndGet);
     }
 
     private void onStopNotice(PeerId from, LogEnd notice, long now) {

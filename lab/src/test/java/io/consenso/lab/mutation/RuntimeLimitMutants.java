@@ -138,6 +138,13 @@ final class RuntimeLimitMutants {
                         "",
                         "NodeBudgetTest#aHaltedLeaderReturnsTheMemoryOfAllWaitingRequests"),
                 mutant(
+                        "chunk-waits-for-its-own-frame",
+                        "A received chunk of a snapshot is not refused because its frame fills the share.",
+                        "ReplicaLoop",
+                        "Runnable release = inbox.keepChunk(chunk.rest().length());",
+                        "Runnable release = inbox.tryHoldChunk(chunk.rest().length()).orElse(null); if (release == null) { return; }",
+                        "NodeBudgetTest#aSnapshotArrivesAlthoughEachChunkIsLongerThanItsShare"),
+                mutant(
                         "leader-ignores-the-budget",
                         "The unsynced entries of all groups of a node stay within their share.",
                         "ReplicaLoop",

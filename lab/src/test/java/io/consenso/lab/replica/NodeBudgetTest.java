@@ -132,6 +132,23 @@ class NodeBudgetTest extends ReplicaTest {
     }
 
     @Test
+    void aSnapshotArrivesAlthoughEachChunkIsLongerThanItsShare() {
+        options.trailingEntries(0).snapshotChunkBytes(8_000);
+        prepare(3, 1);
+        cluster.nodeOptions(NodeOptions.builder().memoryBytesMax(64 << 10).build());
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        PeerId behind = others(leader).get(0);
+        cluster.crash(behind);
+        propose(leader, "x".repeat(30_000));
+        others(behind).forEach(this::checkpoint);
+
+        restart(behind);
+
+        assertAllAgree();
+        assertThat(hooks(behind).restores).isEqualTo(1);
+    }
+
+    @Test
     void theUnsyncedEntriesOfAllGroupsShareOneLimit() {
         PeerId leader = startGroups(1, 10);
         node(leader).disk().stall(Duration.ofSeconds(3));
