@@ -63,8 +63,8 @@
 
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Generated code refuses a runtime older than its compiler, so the compiler stays at the oldest one supported. -->
-    <protoc.version>4.28.3</protoc.version>
+    <!-- Generated code needs a runtime at least as new as its compiler, so this stays in the oldest supported line. -->
+    <protoc.version>3.25.9</protoc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
@@ -499,6 +499,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Generated code that is compiled against version 4 does not link with 3.25. Maven activates this profile only
+           for sources, so projects that use Consenso, and the jars with all dependencies, still get version 4. -->
+      <id>oldest-protobuf</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/protobuf</exists>
+        </file>
+      </activation>
+      <properties>
+        <protobuf.version>${protoc.version}</protobuf.version>
+      </properties>
+    </profile>
     <profile>
       <!-- -Dpeers: also other consensus libraries, which lab/benchmark compares with Consenso. -->
       <id>peers</id>

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.spi.ProtobufVersion;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Properties;
-import org.rocksdb.DBOptions;
+import java.util.Arrays;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
@@ -20,36 +20,33 @@ import org.slf4j.LoggerFactory;
 final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
+    /** Older versions take the tables of newer ones for damaged. */
+    private static final RocksDB.Version OLDEST = new RocksDB.Version((byte) 11, (byte) 1, (byte) 1);
+
     private NativeLibrary() {}
 
-    /** Loads the library, and checks that it has the options that {@link Database} sets. Call this before any write. */
+    /** Loads the library, and checks its version and that of Protocol Buffers. Call this before any write. */
     static void require(Path directory) throws UnusableStorageException {
-        require(directory, "max_manifest_space_amp_pct");
-    }
-
-    static void require(Path directory, String option) throws UnusableStorageException {
-        boolean hasOption;
+        ProtobufVersion.require();
         try {
             load();
-            hasOption = knows(option);
+            requireSupported(directory, RocksDB.rocksdbVersion());
         } catch (RuntimeException | LinkageError e) {
             throw notLoaded(directory, e);
         }
-        if (!hasOption) {
+    }
+
+    static void requireSupported(Path directory, RocksDB.Version found) throws UnusableStorageException {
+        if (Arrays.compare(numbers(found), numbers(OLDEST)) < 0) {
             throw new UnusableStorageException(
                     Kind.WRONG_ROCKSDB,
                     directory,
-                    "the class path has RocksDB " + RocksDB.rocksdbVersion() + ", which is too old: it lacks "
-                            + option);
+                    "the class path has RocksDB " + found + ", but Consenso needs " + OLDEST + " or newer");
         }
     }
 
-    private static boolean knows(String option) {
-        Properties options = new Properties();
-        options.setProperty(option, "0");
-        try (DBOptions parsed = DBOptions.getDBOptionsFromProps(options)) {
-            return parsed != null;
-        }
+    private static int[] numbers(RocksDB.Version version) {
+        return new int[] {version.getMajor(), version.getMinor(), version.getPatch()};
     }
 
     static UnusableStorageException notLoaded(Path directory, Throwable failure) {

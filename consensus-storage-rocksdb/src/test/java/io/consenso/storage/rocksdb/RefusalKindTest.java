@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -178,8 +179,11 @@ final class RefusalKindTest {
 
     @Test
     void aRocksDbThatCannotBeUsed() throws IOException {
-        NativeLibrary.require(directory, "max_manifest_file_size");
-        assertKind(Kind.WRONG_ROCKSDB, () -> NativeLibrary.require(directory, "an_option_of_a_later_version"));
+        NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 11, (byte) 1, (byte) 1));
+        NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 12, (byte) 0, (byte) 0));
+        assertKind(
+                Kind.WRONG_ROCKSDB,
+                () -> NativeLibrary.requireSupported(directory, new RocksDB.Version((byte) 11, (byte) 0, (byte) 4)));
         assertThat(NativeLibrary.notLoaded(directory, new RuntimeException("it was not found inside JAR"))
                         .kind())
                 .isEqualTo(Kind.WRONG_ROCKSDB);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.spi.ProtobufVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -12,9 +13,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds jars of different Netty versions on the class path. Together they can lose events without any error. */
+/** Finds unsupported versions of Netty, and jars of different versions, which can lose events without any error. */
 final class NettyVersions {
     private static final String VERSIONS = "META-INF/io.netty.versions.properties";
 
@@ -28,10 +31,17 @@ final class NettyVersions {
             "io/netty/handler/codec/DecoderException.class",
             "io/netty/handler/ssl/SslHandler.class");
 
+    private static final Pattern NUMBERS = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9}).*");
+    private static final int PATCH_OF_4_1_MIN = 42;
+
     private NettyVersions() {}
 
-    /** Throws {@link IOException} if the versions differ in more than the last number, and otherwise warns. */
+    /**
+     * Throws {@link IOException} if a version is not supported, or if the versions differ in more than the last number.
+     * Warns if they differ only there. Also checks Protocol Buffers.
+     */
     static void check(ClassLoader loader, Consumer<String> warning) throws IOException {
+        ProtobufVersion.require();
         Map<String, String> artifactByVersion = new TreeMap<>();
         for (String type : CLASSES) {
             for (URL found : Collections.list(loader.getResources(type))) {
@@ -41,6 +51,12 @@ final class NettyVersions {
                                 version.toString(), key.toString().replace(".version", ""));
                     }
                 });
+            }
+        }
+        for (String version : artifactByVersion.keySet()) {
+            if (!isSupported(version)) {
+                throw new IOException("the class path has Netty " + version + ", but Consenso needs 4.1."
+                        + PATCH_OF_4_1_MIN + " or a later 4.x");
             }
         }
         String message = artifactByVersion.entrySet().stream()
@@ -56,6 +72,17 @@ final class NettyVersions {
         } else if (artifactByVersion.size() > 1) {
             warning.accept(message);
         }
+    }
+
+    /** Accepts a version of another form, which a vendor may have given. */
+    private static boolean isSupported(String version) {
+        Matcher numbers = NUMBERS.matcher(version);
+        if (!numbers.matches()) {
+            return true;
+        }
+        int minor = Integer.parseInt(numbers.group(2));
+        return numbers.group(1).equals("4")
+                && (minor > 1 || (minor == 1 && Integer.parseInt(numbers.group(3)) >= PATCH_OF_4_1_MIN));
     }
 
     private static Properties versionsIn(String url) {

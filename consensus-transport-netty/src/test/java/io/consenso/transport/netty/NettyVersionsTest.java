@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyVersionsTest {
     private final List<String> warnings = new ArrayList<>();
@@ -43,6 +45,13 @@ class NettyVersionsTest {
     void twoReleaseLinesAreRefusedWithBothVersions() {
         assertThatThrownBy(() -> checkWithBuffers("4.1.100.Final", "io/netty/buffer/ByteBuf"))
                 .hasMessageContaining("netty-buffer 4.1.100.Final and netty-common 4.2.18.Final");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4.0.56.Final", "4.1.0.Final", "5.0.0.Alpha2"})
+    void anUnsupportedVersionIsRefusedWithTheSupportedOnes(String version) {
+        assertThatThrownBy(() -> checkWithBuffers(version, "io/netty/buffer/ByteBuf"))
+                .hasMessage("the class path has Netty %s, but Consenso needs 4.1.42 or a later 4.x", version);
     }
 
     @Test

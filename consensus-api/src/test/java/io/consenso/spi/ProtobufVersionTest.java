@@ -1,0 +1,23 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spi;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+/** {@code lab/versions} runs the check with real jars of other versions. */
+final class ProtobufVersionTest {
+    @Test
+    void acceptsTheVersionOfTheBuild() {
+        assertThatCode(ProtobufVersion::require).doesNotThrowAnyException();
+    }
+
+    @Test
+    void namesTheSupportedVersionsIfAClassIsMissing() {
+        assertThatThrownBy(() -> ProtobufVersion.require(ClassLoader.getPlatformClassLoader()))
+                .hasMessage("the class path has no protobuf-java of a known version, "
+                        + "but Consenso needs 3.25, or 4.28 or a later 4.x");
+    }
+}
