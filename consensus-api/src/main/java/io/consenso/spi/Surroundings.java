@@ -6,6 +6,7 @@ import io.consenso.Internal;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +166,7 @@ public final class Surroundings {
     }
 
     /** Returns a daemon thread that inherits nothing from the calling thread. */
+    @SuppressWarnings("ThreadPriorityCheck") // replaces the inherited priority
     public Thread newThread(String name, Runnable task) {
         Supplier<Thread> creation = () -> new Thread(rootGroup(), task, name, 0, false);
         Thread thread = Runtime.version().feature() < WITHOUT_ACCESS_CONTROL_VERSION
@@ -177,13 +179,20 @@ public final class Surroundings {
     }
 
     /**
-     * Returns what the supplier creates on a new thread. Use it for a subclass of {@link Thread} whose constructors
-     * always inherit.
+     * Returns what the supplier creates on a new thread, and throws what it throws. Use it for code of other libraries that
+     * inherits from its thread or remembers its stack. An interrupt does not end the wait.
      */
     public <T> T createApart(Supplier<T> creation) {
-        return CompletableFuture.supplyAsync(
-                        creation, task -> newThread("consenso-start", task).start())
-                .join();
+        try {
+            return CompletableFuture.supplyAsync(
+                            creation, task -> newThread("consenso-start", task).start())
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException thrown ? thrown : e;
+        }
     }
 
     /** The context would keep the class loaders of all methods on the stack in memory. */

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Role;
 import io.consenso.spi.Host;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,37 @@ final class CallbacksTest {
         CompletableFuture<String> late = new CompletableFuture<>();
         callbacks.fail(late, new IllegalStateException("expected by the test"));
         assertThat(late).isCompletedExceptionally();
+    }
+
+    @Test
+    void closeReturnsWhileAListenerAndAnActionBlock() {
+        callbacks.tell(listener -> listener.onHalted(new IllegalStateException("expected by the test")));
+        callbacks.complete(() -> await(release));
+        CompletableFuture<String> behind = new CompletableFuture<>();
+        callbacks.fail(behind, new IllegalStateException("in time"));
+
+        callbacks.close(new CloseWait(Host.system(), Duration.ZERO));
+
+        assertThatThrownBy(() -> behind.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
+        release.countDown();
+    }
+
+    @Test
+    void anActionLeavesNothingBehindForTheNextOne() {
+        ClassLoader other = new ClassLoader() {};
+        List<Boolean> isSpoiled = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            callbacks.complete(() -> {
+                Thread thread = Thread.currentThread();
+                isSpoiled.add(thread.isInterrupted() || other.equals(thread.getContextClassLoader()));
+                thread.interrupt();
+                thread.setContextClassLoader(other);
+            });
+        }
+
+        callbacks.close();
+
+        assertThat(isSpoiled).hasSize(100).containsOnly(false);
     }
 
     private static void await(CountDownLatch latch) {

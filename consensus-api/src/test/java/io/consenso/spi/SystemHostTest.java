@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -270,6 +272,56 @@ final class SystemHostTest {
 
         assertThat(awaitQuietly(done)).isTrue();
         assertThat(interrupted).hasValue(0);
+    }
+
+    @Test
+    void anInterruptOfTheCallerDoesNotReachALightLaneAndIsKept() {
+        AtomicBoolean wasInterrupted = new AtomicBoolean(true);
+        try (Host.Lane lane = Kind.LIGHT_LANE.create()) {
+            Thread.currentThread().interrupt();
+            lane.execute(() -> wasInterrupted.set(Thread.currentThread().isInterrupted()));
+        }
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(wasInterrupted).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theThreadsEndWithTheLastLaneAndReturnForTheNextOne(Kind kind) {
+        Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+        Host host = new SystemHost(task -> {
+            Thread thread = new Thread(task);
+            threads.add(thread);
+            return thread;
+        });
+        Host.Lane unused = kind.create(host);
+
+        for (int round = 0; round < 3; round++) {
+            threads.clear();
+            try (Host.Lane first = kind.create(host);
+                    Host.Lane second = kind.create(host)) {
+                first.defer(() -> {});
+                second.after(Long.MAX_VALUE, () -> {});
+            }
+            assertThat(threads).isNotEmpty().noneMatch(Thread::isAlive);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void closingWithALimitLeavesABlockedTaskBehind(Kind kind) {
+        Host.Lane lane = kind.create();
+        CountDownLatch release = new CountDownLatch(1);
+        CountDownLatch done = new CountDownLatch(1);
+        lane.defer(() -> awaitQuietly(release));
+        lane.defer(done::countDown);
+
+        lane.close(TimeUnit.MILLISECONDS.toNanos(1));
+
+        assertThat(done.getCount()).isOne();
+        release.countDown();
+        assertThat(awaitQuietly(done)).isTrue();
     }
 
     /** Runs its own work, then the tasks of lanes. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.spi.Surroundings;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -15,6 +16,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
@@ -31,6 +33,14 @@ record EventLoops(
         EventLoopGroup group, Class<? extends SocketChannel> client, Class<? extends ServerSocketChannel> server) {
     /** @param polling how long a thread polls before it sleeps */
     static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
+        // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
+        return Surroundings.library().createApart(() -> {
+            var unused = ImmediateEventExecutor.INSTANCE;
+            return startBest(threads, polling, factory);
+        });
+    }
+
+    private static EventLoops startBest(int threads, Duration polling, ThreadFactory factory) {
         try {
             if (WithEpoll.isAvailable()) {
                 return WithEpoll.start(threads, polling, factory);

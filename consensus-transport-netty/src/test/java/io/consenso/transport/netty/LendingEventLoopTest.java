@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
@@ -88,6 +90,29 @@ class LendingEventLoopTest {
         Await.sure("the first lane continues", () -> ranOn.size() == 40);
         cluster.get(A).send("g", B, Frame.of(Bytes.ofUtf8("afterwards")));
         recorder.awaitFrame(Bytes.ofUtf8("afterwards"));
+    }
+
+    @Test
+    void whatATaskLeavesOnTheThreadReachesNoReceiver() {
+        ClassLoader left = new ClassLoader() {};
+        AtomicInteger borrowed = new AtomicInteger();
+        AtomicInteger spoiled = new AtomicInteger();
+        cluster.get(B).subscribe("g", (from, frame) -> {
+            Thread receiver = Thread.currentThread();
+            spoiled.addAndGet(receiver.isInterrupted() || left.equals(receiver.getContextClassLoader()) ? 1 : 0);
+            lane.execute(() -> {
+                borrowed.addAndGet(Thread.currentThread() == receiver ? 1 : 0);
+                Thread.currentThread().interrupt();
+                Thread.currentThread().setContextClassLoader(left);
+            });
+        });
+
+        Await.sure("tasks are borrowed", () -> {
+            send("g");
+            return borrowed.get() > 10;
+        });
+
+        assertThat(spoiled).hasValue(0);
     }
 
     @Test

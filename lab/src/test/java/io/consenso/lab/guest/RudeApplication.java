@@ -1,0 +1,183 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.guest;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.DecidingStateMachine;
+import io.consenso.PeerId;
+import io.consenso.PrimaryStateMachine;
+import io.consenso.ReplicatedState;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.StateMachine;
+import io.consenso.runtime.ReplicaListener;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Application code that notes what it finds on its thread. Each call leaves an interrupt and another class loader behind,
+ * and the first call of each kind throws.
+ */
+final class RudeApplication implements ReplicaListener {
+    static final InheritableThreadLocal<String> OF_CALLER = new InheritableThreadLocal<>();
+    static final Bytes FATAL = Bytes.ofUtf8("fatal");
+
+    final ClassLoader loader = new ClassLoader() {};
+    final Set<String> calls = ConcurrentHashMap.newKeySet();
+    final Set<String> faults = ConcurrentHashMap.newKeySet();
+
+    private final Exception thrown;
+    private final Thread caller = Thread.currentThread();
+    private final ThreadGroup callers = caller.getThreadGroup();
+
+    RudeApplication(Exception thrown) {
+        this.thrown = thrown;
+    }
+
+    ReplicatedState state(Class<?> style) {
+        return style == StateMachine.class
+                ? new Active()
+                : style == DecidingStateMachine.class ? new Deciding() : new Primary();
+    }
+
+    Bytes call(String name) {
+        Thread thread = Thread.currentThread();
+        expect(name, "another class loader", loader.equals(thread.getContextClassLoader()));
+        expect(name, "an interrupt", !thread.isInterrupted());
+        if (!thread.equals(caller)) {
+            expect(name, "a thread local", OF_CALLER.get() == null);
+            expect(name, "a priority", thread.getPriority() == Thread.NORM_PRIORITY);
+            expect(name, "a user thread", thread.isDaemon());
+            expect(name, "a thread group", !callers.equals(thread.getThreadGroup()));
+        }
+        thread.interrupt();
+        thread.setContextClassLoader(new ClassLoader() {});
+        if (calls.add(name)) {
+            RudeApplication.<RuntimeException>throwUnchecked(thrown);
+        }
+        return Bytes.EMPTY;
+    }
+
+    /** A callback that is added to a completed future runs on the thread that adds it, without the library. */
+    void callback(String name) {
+        if (!Thread.currentThread().equals(caller)) {
+            call(name);
+        }
+    }
+
+    private void expect(String name, String otherwise, boolean claim) {
+        if (!claim) {
+            faults.add(name + " found " + otherwise);
+        }
+    }
+
+    /** Throws as Kotlin does. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> void throwUnchecked(Exception thrown) throws E {
+        throw (E) thrown;
+    }
+
+    @Override
+    public void onRole(Role role, long epoch) {
+        call("onRole");
+    }
+
+    @Override
+    public void onLeader(Optional<PeerId> leader, long epoch) {
+        call("onLeader");
+    }
+
+    @Override
+    public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
+        call("onSnapshot");
+    }
+
+    @Override
+    public void onHalted(Throwable cause) {
+        call("onHalted");
+    }
+
+    @Override
+    public void onClosed() {
+        call("onClosed");
+    }
+
+    private Bytes apply(String name, Bytes payload) {
+        if (payload.equals(FATAL)) {
+            throw new AssertionError("expected by the test");
+        }
+        return call(name);
+    }
+
+    private abstract class State {
+        public void sessionExpired(long session, long timeMillis) {
+            call("sessionExpired");
+        }
+
+        public void versionRaised(int version) {
+            call("versionRaised");
+        }
+
+        public void historyBegan(long timeMillis) {
+            call("historyBegan");
+        }
+
+        public Bytes query(Bytes query) {
+            return call("query");
+        }
+
+        public ReplicatedState.Snapshot snapshot() {
+            call("snapshot");
+            return new ReplicatedState.Snapshot() {
+                @Override
+                public void writeTo(OutputStream out) {
+                    call("writeTo");
+                }
+
+                @Override
+                public void release() {
+                    call("release");
+                }
+            };
+        }
+
+        public void restore(InputStream in) {
+            call("restore");
+        }
+    }
+
+    private final class Active extends State implements StateMachine {
+        @Override
+        public Bytes apply(Command command) {
+            return RudeApplication.this.apply("apply", command.payload());
+        }
+    }
+
+    private final class Deciding extends State implements DecidingStateMachine {
+        @Override
+        public Bytes decide(Bytes command) {
+            return call("decide");
+        }
+
+        @Override
+        public Bytes apply(Command command, Bytes decision) {
+            return RudeApplication.this.apply("apply", command.payload());
+        }
+    }
+
+    private final class Primary extends State implements PrimaryStateMachine {
+        @Override
+        public Executed execute(Command request) {
+            return new Executed(request.payload(), call("execute"));
+        }
+
+        @Override
+        public void applyUpdate(Bytes update) {
+            RudeApplication.this.apply("applyUpdate", update);
+        }
+    }
+}

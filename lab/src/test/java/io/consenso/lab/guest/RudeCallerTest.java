@@ -1,0 +1,157 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.guest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.raft.Raft;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.testkit.machine.JournalMachine;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests real nodes whose callers are interrupted, and whose listeners block. */
+@Tag("process")
+class RudeCallerTest {
+    private static final PeerId SELF = PeerId.of("a");
+    private static final Bytes COMMAND = Bytes.ofUtf8("command");
+
+    private final Path directory;
+
+    RudeCallerTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @AfterEach
+    void clearInterrupt() {
+        Thread.interrupted();
+    }
+
+    @Test
+    void anInterruptedStartOfANodeLeavesNothingOpen() throws IOException {
+        Thread.currentThread().interrupt();
+        NettyTransport transport = bind();
+        InetSocketAddress address = transport.localAddress();
+
+        assertThatThrownBy(() -> Node.start(transport, RocksStorage.at(directory)))
+                .isInstanceOf(ClosedByInterruptException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+        new ServerSocket(address.getPort(), 1, address.getAddress()).close();
+        startNode().close();
+    }
+
+    @Test
+    void everyOtherCallEndsNormallyAndKeepsTheInterrupt() throws IOException {
+        Node node = startNode();
+        Thread.currentThread().interrupt();
+
+        useAndClose(node);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertKeptTheGroup();
+    }
+
+    @Test
+    void interruptsMayArriveAtAnyTime() throws Exception {
+        Node node = startNode();
+        FutureTask<Boolean> use = new FutureTask<>(() -> {
+            useAndClose(node);
+            return true;
+        });
+        Thread caller = new Thread(use);
+
+        caller.start();
+        while (!use.isDone()) {
+            caller.interrupt();
+            LockSupport.parkNanos(50_000);
+        }
+
+        use.get();
+        assertKeptTheGroup();
+    }
+
+    /** With five seconds for each group, the test would exceed its time. */
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aNodeClosesThoughTheListenersOfAllGroupsBlock() throws IOException {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try {
+            Node node = startNode();
+            for (int i = 0; i < 20; i++) {
+                replica(node, "group" + i)
+                        .listener(new ReplicaListener() {
+                            @Override
+                            public void onClosed() {
+                                release.join();
+                            }
+                        })
+                        .start();
+            }
+
+            node.close();
+
+            RocksStorage.requireClosed(directory);
+        } finally {
+            release.complete(null);
+        }
+    }
+
+    private static void useAndClose(Node node) throws IOException {
+        for (int i = 0; i < 3; i++) {
+            node.removeGroup("group");
+            for (int start = 0; start < 2; start++) {
+                try (Replica replica = replica(node, "group").start()) {
+                    replica.propose(COMMAND).join();
+                    replica.checkpoint().join();
+                }
+            }
+        }
+        replica(node, "group").start().propose(COMMAND).join();
+        node.close();
+    }
+
+    private void assertKeptTheGroup() throws IOException {
+        JournalMachine machine = new JournalMachine();
+        try (Node node = startNode()) {
+            replica(node, "group")
+                    .stateMachine(machine)
+                    .start()
+                    .propose(COMMAND)
+                    .join();
+        }
+        assertThat(machine.size()).isEqualTo(4);
+    }
+
+    private Node startNode() throws IOException {
+        return Node.start(bind(), RocksStorage.at(directory));
+    }
+
+    private static NettyTransport bind() throws IOException {
+        return NettyTransport.bind(SELF, Map.of(SELF, new InetSocketAddress("127.0.0.1", 0)));
+    }
+
+    private static Replica.Builder replica(Node node, String group) {
+        return node.replica(group).engine(Raft.engine()).stateMachine(new JournalMachine());
+    }
+}
