@@ -4,6 +4,7 @@ package io.consenso.lab.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.examples.Arguments;
 import io.consenso.examples.LocalCluster;
 import java.io.Closeable;
 import java.lang.reflect.Method;
@@ -78,7 +79,7 @@ final class KeyValueCheck {
 
     /** Does what {@code kv node} does with these flags, but returns the node instead of waiting for a signal. */
     private static Closeable start(String... flags) throws ReflectiveOperationException {
-        CommandLine line = new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand"));
+        CommandLine line = Arguments.configure(new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand")));
         line.parseArgs(flags);
         Object command = line.getCommand();
         Method settings = command.getClass().getDeclaredMethod("settings");
