@@ -44,8 +44,7 @@ record Endpoint(
         // With "true", a closed group also closes every channel that is added later.
         ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
         long instance = new SecureRandom().nextLong();
-        // Clients may connect while the node still opens its storage. A client has no node, and limits its requests
-        // itself.
+        // Clients may connect while the node still opens its storage. A client has no node and bounds its own requests.
         NodeOptions defaults = NodeOptions.defaults();
         Memory memory = new Memory(MemoryBudget.of(options.isClient() ? Long.MAX_VALUE : defaults.memoryBytesMax()));
         Endpoint endpoint = new Endpoint(

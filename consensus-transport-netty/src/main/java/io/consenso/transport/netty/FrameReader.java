@@ -107,10 +107,11 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
                 ctx.close();
                 return;
             }
+            boolean isOnHeap = unread != null;
             ByteBuf in = afterUnread(received);
             while (ctx.channel().isOpen() && (in.isReadable() || state == State.GATE)) {
                 if (!read(ctx, in)) {
-                    keep(ctx, in == received ? copy(in) : in);
+                    keep(ctx, isOnHeap ? in : copy(in));
                     return;
                 }
             }

@@ -152,6 +152,7 @@ class ConnectionLimitTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the test has waited for them
     void anErrorOnAcceptPausesTheListener() throws IOException {
         EventLoops loops = EventLoops.start(1, Duration.ZERO, new LoopThread.Factory("consenso-transport-a"));
         try {
