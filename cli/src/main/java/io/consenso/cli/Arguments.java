@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
@@ -28,8 +29,12 @@ final class Arguments {
 
     /** Applies to the subcommands that the command line has now. A value stays as it is, also with {@code @} or $. */
     static CommandLine configure(CommandLine line, Map<String, String> environment) {
+        line.setInterpolateVariables(false);
+        // This command of picocli takes no values, and its help consists of variables.
+        line.getSubcommands().values().stream()
+                .filter(command -> command.getCommand() instanceof GenerateCompletion)
+                .forEach(command -> command.setInterpolateVariables(true));
         return line.setExpandAtFiles(false)
-                .setInterpolateVariables(false)
                 .setSubcommandsCaseInsensitive(true)
                 .registerConverter(String.class, Words::withoutLineEnd)
                 .registerConverter(long.class, converter(Arguments::number))

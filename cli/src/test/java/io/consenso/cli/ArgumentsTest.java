@@ -64,6 +64,15 @@ class ArgumentsTest {
     }
 
     @Test
+    void theHelpShowsNoVariable() {
+        CommandLine line = Consenso.commandLine(environment);
+        assertThat(line.getUsageMessage()).doesNotContain("${");
+        line.getSubcommands()
+                .values()
+                .forEach(command -> assertThat(command.getUsageMessage()).doesNotContain("${"));
+    }
+
+    @Test
     void mistypedAddressesAreRefusedBeforeAnythingIsOpened() {
         assertThat(refusal("add", "b", "b=127.0.0.1:1")).contains("leave out the id");
         assertThat(refusal("add", "b", "127.0.0.1:1", "--as=chief")).contains("voter, learner or witness");

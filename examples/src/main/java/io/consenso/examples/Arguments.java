@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Sets how all examples read their arguments. A duration without a unit is in milliseconds. */
@@ -22,6 +24,7 @@ public final class Arguments {
     public static CommandLine configure(CommandLine line) {
         ITypeConverter<Long> longs = text -> number(text, Long::valueOf, 18);
         ITypeConverter<Integer> ints = text -> number(text, Integer::valueOf, 9);
+        fixHelpOptions(line);
         return line.setExpandAtFiles(false)
                 .setInterpolateVariables(false)
                 .setSubcommandsCaseInsensitive(true)
@@ -35,6 +38,23 @@ public final class Arguments {
                 .registerConverter(
                         Duration.class,
                         text -> parsed(text, each -> Quantities.parseDuration(each, TimeUnit.MILLISECONDS)));
+    }
+
+    /** The names of picocli's own help options are variables, which would not be expanded either. */
+    private static void fixHelpOptions(CommandLine line) {
+        CommandSpec command = line.getCommandSpec();
+        if (command.mixinStandardHelpOptions()) {
+            command.mixinStandardHelpOptions(false)
+                    .addOption(OptionSpec.builder("-h", "--help")
+                            .usageHelp(true)
+                            .description("Shows this text.")
+                            .build())
+                    .addOption(OptionSpec.builder("-V", "--version")
+                            .versionHelp(true)
+                            .description("Prints version information.")
+                            .build());
+        }
+        line.getSubcommands().values().forEach(Arguments::fixHelpOptions);
     }
 
     /** Converts the value of an option that is a number of bytes. */

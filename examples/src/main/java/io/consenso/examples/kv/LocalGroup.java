@@ -39,6 +39,10 @@ final class LocalGroup {
     private final List<String> options;
     private final List<LocalNode> nodes = new CopyOnWriteArrayList<>();
 
+    LocalGroup(Protocol protocol, int founders, int firstPort, Path data) {
+        this(protocol, founders, firstPort, data, List.of());
+    }
+
     /** Each node also gets the {@code options}. */
     LocalGroup(Protocol protocol, int founders, int firstPort, Path data, List<String> options) {
         if (founders < 1 || founders > NODES_MAX) {

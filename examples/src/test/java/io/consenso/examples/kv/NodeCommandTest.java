@@ -70,6 +70,12 @@ class NodeCommandTest {
     }
 
     @Test
+    void theHelpShowsNoVariable() {
+        assertThat(line.getUsageMessage()).contains("--help").doesNotContain("${");
+        assertThat(line.parseArgs("-h").isUsageHelpRequested()).isTrue();
+    }
+
+    @Test
     void aRefusalNamesTheCause() {
         assertThatThrownBy(() -> settings("--peers=a=http://one:1")).hasMessageContaining("scheme");
         assertThatThrownBy(() -> settings("--snapshot-bytes=1s")).hasMessageContainingAll("--snapshot-bytes", "unit");
