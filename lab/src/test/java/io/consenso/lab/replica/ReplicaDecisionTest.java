@@ -112,11 +112,10 @@ class ReplicaDecisionTest extends ReplicaStyleTest<ReplicaDecisionTest.Decider> 
             PeerId leader = start(3, seed);
             PeerId asking = others(leader).get(0);
             cluster.awaitConverged(SOON);
-            long before = lastIndex(asking);
             CompletableFuture<Bytes> answer = send(asking, "x");
             runUntil(() -> decided(leader).contains("x"));
             deafen(leader);
-            failWhenItsEntryIsElsewhere(leader, before);
+            failWhenItsEntryIsElsewhere(leader);
             assertThat(await(answer)).as("seed %s", seed).isEqualTo(leader + "#4");
             cluster.restart(leader);
             assertThat(assertAllAgree()).containsOnlyOnce("x=" + leader + "#4").hasSize(4);

@@ -163,13 +163,12 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
             PeerId primary = start(3, seed);
             List<PeerId> backups = others(primary);
             cluster.awaitConverged(SOON);
-            long before = lastIndex(backups.get(0));
             deafen(primary);
             var lost = send(primary, "old");
             List<CompletableFuture<Bytes>> answers = backups.stream()
                     .map(backup -> send(backup, "new " + backup))
                     .toList();
-            failWhenItsEntryIsElsewhere(primary, before);
+            failWhenItsEntryIsElsewhere(primary);
             assertThat(lost).isCompletedExceptionally();
             List<String> replies = answers.stream().map(this::await).toList();
             PeerId next = cluster.awaitLeader(SOON);
@@ -208,11 +207,10 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
             PeerId primary = start(3, seed);
             PeerId asking = others(primary).get(0);
             cluster.awaitConverged(SOON);
-            long before = lastIndex(asking);
             CompletableFuture<Bytes> answer = send(asking, "x");
             runUntil(() -> executed(primary).contains("x"));
             deafen(primary);
-            failWhenItsEntryIsElsewhere(primary, before);
+            failWhenItsEntryIsElsewhere(primary);
             assertThat(await(answer)).as("seed %s", seed).isEqualTo("3 by " + primary);
             cluster.restart(primary);
             assertThat(assertAllAgree()).containsOnlyOnce("x=" + primary).hasSize(4);

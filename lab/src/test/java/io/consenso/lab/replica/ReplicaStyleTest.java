@@ -60,8 +60,9 @@ abstract class ReplicaStyleTest<S extends Lines & ReplicatedState> extends Clust
      * Waits until all other members have the new entry of the leader, then crashes the leader. The leader no longer
      * receives messages, so it cannot commit the entry.
      */
-    void failWhenItsEntryIsElsewhere(PeerId leader, long lastIndexBefore) {
-        runUntil(() -> others(leader).stream().allMatch(peer -> lastIndex(peer) > lastIndexBefore));
+    void failWhenItsEntryIsElsewhere(PeerId leader) {
+        long committed = cluster.status(leader).commitIndex();
+        runUntil(() -> others(leader).stream().allMatch(peer -> lastIndex(peer) > committed));
         cluster.crash(leader);
         simulation.network().heal();
     }
