@@ -5,6 +5,7 @@ package io.consenso.runtime;
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.ProtobufVersion;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.io.Closeable;
@@ -98,6 +99,7 @@ public final class Node implements AutoCloseable {
     public static Node start(Transport transport, Storage.Provider storage, NodeOptions options, Host host)
             throws IOException {
         try {
+            ProtobufVersion.require();
             MemoryBudget budget = MemoryBudget.of(options.memoryBytesMax());
             transport.limit(budget, options.connectionsMax());
             PeerId self = transport.self();
