@@ -203,6 +203,13 @@ final class RuntimeLimitMutants {
                         "fail(t);",
                         "ReplicaSnapshotTest#aStateThatCannotBeCapturedCostsASnapshotAndNoReplica"),
                 mutant(
+                        "thread-state-reaches-the-next-command",
+                        "A call of the state machine sees nothing that an earlier one has left on the thread.",
+                        "SurroundedState",
+                        "return surroundings.call(() -> state.apply(command));",
+                        "return state.apply(command);",
+                        "ReplicaSurroundingsTest#aCommandLeavesNothingBehindForTheNextOneOfItsEntry"),
+                mutant(
                         "listeners-block-the-replica",
                         "A listener does not block the replica.",
                         "Callbacks",
