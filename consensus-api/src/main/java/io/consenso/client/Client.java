@@ -16,6 +16,7 @@ import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.Host;
+import io.consenso.spi.ProtobufVersion;
 import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import java.time.Duration;
@@ -108,6 +109,7 @@ public final class Client implements AutoCloseable {
 
     /** Returns a client that uses this source of time, randomness and threads. */
     public static Client open(Transport transport, String group, ClientOptions options, Host host) {
+        ProtobufVersion.require();
         Client client = new Client(transport, group, options, host);
         try {
             transport.subscribe(Transport.TO_CLIENT + group, client.new Inbox());
