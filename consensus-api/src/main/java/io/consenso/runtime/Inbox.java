@@ -28,6 +28,8 @@ final class Inbox {
     private final Account small;
     private final Account large;
     private final Account chunks;
+    private final Account served;
+    private int chunkRequests;
     private volatile boolean isClosed;
     private long smallBytesHandled;
     private long largeBytesHandled;
@@ -44,6 +46,7 @@ final class Inbox {
         small = budget.open(Use.INBOX);
         large = budget.open(Use.INBOX);
         chunks = budget.open(Use.INBOX);
+        served = budget.open(Use.INBOX);
     }
 
     void add(Input input) {
@@ -70,10 +73,23 @@ final class Inbox {
         return true;
     }
 
-    /** Takes memory for a chunk of a snapshot that another lane will read, if there is room. Returns what releases it. */
-    Optional<Runnable> tryHoldChunk(int length) {
-        long bytes = (long) Math.max(0, length) + FRAME_COST_BYTES;
-        return chunks.tryAcquire(bytes) ? Optional.of(() -> chunks.release(bytes)) : Optional.empty();
+    /**
+     * Takes memory for a request for a chunk of a snapshot, if there is room. Returns what releases it. One lane reads
+     * these chunks, one at a time, so all waiting requests share the memory of the longest.
+     */
+    synchronized Optional<Runnable> tryHoldChunk(int length) {
+        long missing = (long) Math.max(0, length) + FRAME_COST_BYTES - served.heldBytes();
+        if (missing > 0 && !served.tryAcquire(missing)) {
+            return Optional.empty();
+        }
+        chunkRequests++;
+        return Optional.of(this::chunkServed);
+    }
+
+    private synchronized void chunkServed() {
+        if (--chunkRequests == 0) {
+            served.release(served.heldBytes());
+        }
     }
 
     /**
@@ -125,6 +141,7 @@ final class Inbox {
         small.close();
         large.close();
         chunks.close();
+        served.close();
     }
 
     private static void discard(Queue<Input> inputs) {

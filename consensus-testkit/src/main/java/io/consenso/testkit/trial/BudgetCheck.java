@@ -24,7 +24,7 @@ final class BudgetCheck {
     private static final long SMALL_BYTES = 64 << 10;
 
     /** Of each group in each share, with the remote client. */
-    private static final int ACCOUNTS_MAX = 3;
+    private static final int ACCOUNTS_MAX = 4;
 
     /** What a replica accepts of small frames, whatever the budget says. */
     private static final long SMALL_FRAMES_BYTES = 257 << 10;
