@@ -152,7 +152,7 @@ final class RemoteSessions {
             long bytes = 0;
             for (; to < replies.size(); to++) {
                 Bytes reply = replies.get(to).bytes();
-                long more = (fitsFrame(reply) ? reply.length() : 0) + RESULT_OVERHEAD_BYTES;
+                long more = (fitsFrame(reply) ? reply.length() : 0L) + RESULT_OVERHEAD_BYTES;
                 if (to > from && bytes + more > parts.options().batchBytesMax()) {
                     break;
                 }

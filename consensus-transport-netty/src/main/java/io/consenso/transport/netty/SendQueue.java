@@ -42,7 +42,7 @@ final class SendQueue {
     private volatile boolean isClosed;
 
     // Accessed only on the event loop.
-    private @Nullable Turns.Share turns;
+    private Turns.@Nullable Share turns;
     private int pieceBytesMax = Integer.MAX_VALUE;
     private Runnable onWritten = () -> {};
     private @Nullable Queued current;
