@@ -118,13 +118,21 @@ final class KeyMaterial {
                 parseCertificates(Base64.getMimeDecoder().decode(base64));
             case "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
                 keys.add(Base64.getMimeDecoder().decode(base64));
-            // Its settings may forbid the use of the certificate, and the JDK does not read them.
-            case "TRUSTED CERTIFICATE" ->
-                throw file.unusable("it contains a TRUSTED CERTIFICATE; convert it with: openssl x509");
+            case "TRUSTED CERTIFICATE" -> parseTrusted(Base64.getMimeDecoder().decode(base64));
             default -> {
                 // For example the parameters of a curve, which the certificate has too.
             }
         }
+    }
+
+    /** OpenSSL may append settings that forbid the use of the certificate. The JDK does not read them. */
+    private void parseTrusted(byte[] der) throws IOException, CertificateException {
+        Certificate certificate =
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        if (certificate.getEncoded().length != der.length) {
+            throw file.unusable("it contains a TRUSTED CERTIFICATE with settings; convert it with: openssl x509");
+        }
+        add(List.of(certificate));
     }
 
     private void parseCertificates(byte[] der) throws CertificateException {

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,19 @@ class TlsFilesTest {
         write("tls.key", BOM + "Bag Attributes\n" + own.getPrivateKeyPEM().replaceAll("\\R", " "));
 
         load().check(List.of(own.getCertificate()), false);
+    }
+
+    @Test
+    void readsATrustedCertificateOfOpenSslUnlessItHasSettings() throws Exception {
+        byte[] plain = authority.getCertificate().getEncoded();
+        write("ca.crt", pem("TRUSTED CERTIFICATE", plain));
+        load().check(List.of(own.getCertificate()), false);
+
+        // The settings follow the certificate. These forbid serverAuth.
+        String settings = "300ca00a06082b06010505070301";
+        HexFormat hex = HexFormat.of();
+        write("ca.crt", pem("TRUSTED CERTIFICATE", hex.parseHex(hex.formatHex(plain) + settings)));
+        assertRefused("ca.crt", "convert it with: openssl x509");
     }
 
     @Test
@@ -225,8 +239,6 @@ class TlsFilesTest {
         assertRefused("tls.crt", "it contains a key, but no certificate");
         write("tls.crt", own.getCertificatePEM().repeat(65));
         assertRefused("tls.crt", "more than 64 certificates");
-        write("tls.crt", pem("TRUSTED CERTIFICATE", own.getCertificate().getEncoded()));
-        assertRefused("tls.crt", "convert it with: openssl x509");
 
         X509Bundle expired =
                 certificate("member:a").notAfter(Instant.now().minusSeconds(60)).buildIssuedBy(authority);
