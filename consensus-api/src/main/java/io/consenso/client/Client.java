@@ -331,7 +331,7 @@ public final class Client implements AutoCloseable {
      * Does not close the transport. Calling it again has no effect.
      *
      * <p>A client that has sent commands gives its session back, and waits at most one second for that. If it fails, the
-     * session expires later. Waits at most five seconds for callbacks.
+     * session expires later. Waits at most five seconds for callbacks. An interrupt ends neither wait, and stays set.
      */
     @Override
     public void close() {
@@ -343,7 +343,7 @@ public final class Client implements AutoCloseable {
         }
         CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
         lane.defer(() -> closeSession(sessionClosed));
-        host.await(sessionClosed, CLOSE_SESSION_NANOS);
+        host.awaitUninterruptibly(sessionClosed, CLOSE_SESSION_NANOS);
         transport.unsubscribe(Transport.TO_CLIENT + group);
         lane.execute(() -> {
             commands.failAll(closed());

@@ -62,16 +62,7 @@ final class ReplicaHost implements Host {
     /** Waits in spite of interrupts, so that a leader hands over even if the thread that closes it is interrupted. */
     @Override
     public void await(CompletableFuture<?> future, long nanosMax) {
-        long start = host.nanoTime();
-        boolean wasInterrupted = Thread.interrupted();
-        host.await(future, nanosMax);
-        while (Thread.interrupted()) {
-            wasInterrupted = true;
-            host.await(future, Math.max(0, nanosMax - (host.nanoTime() - start)));
-        }
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        host.awaitUninterruptibly(future, nanosMax);
     }
 
     /** Halts the replica. Throws the error if the replica has not started or is closed. */

@@ -58,6 +58,20 @@ public interface Host {
         }
     }
 
+    /** Waits like {@link #await}, but an interrupt does not end the wait, and stays set. */
+    default void awaitUninterruptibly(CompletableFuture<?> future, long nanosMax) {
+        long start = nanoTime();
+        boolean wasInterrupted = Thread.interrupted();
+        await(future, nanosMax);
+        while (Thread.interrupted()) {
+            wasInterrupted = true;
+            await(future, Math.max(0, nanosMax - (nanoTime() - start)));
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Runs tasks one at a time, in the order of submission. Each task sees the changes of the previous ones. */
     interface Lane extends Executor, AutoCloseable {
         /**

@@ -5,14 +5,21 @@ package io.consenso.lab.guest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.testkit.machine.JournalMachine;
+import io.consenso.testkit.simulation.ForwardingHost;
+import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -89,6 +96,50 @@ class RudeCallerTest {
 
         use.get();
         assertKeptTheGroup();
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anInterruptedClientStillWaitsToGiveItsSessionBack() throws IOException {
+        NettyTransport member = bind();
+        String address = Addresses.format(member.localAddress());
+        try (Node node = Node.start(member, RocksStorage.at(directory));
+                NettyTransport transport =
+                        NettyTransport.bind(NettyOptions.client(address).build())) {
+            Replica replica = replica(node, "group")
+                    .options(ReplicaOptions.builder().servesClients(true).build())
+                    .start();
+            while (replica.status().version().library() < 3) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            Client client = Client.open(transport, "group", ClientOptions.defaults(), new PatientHost());
+            client.propose(COMMAND).join();
+            int sessions = replica.sessions();
+            Thread.currentThread().interrupt();
+
+            client.close();
+
+            int left = replica.sessions();
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(left).isEqualTo(sessions - 1);
+        }
+    }
+
+    /** Has no limit for waiting, so that the speed of the machine does not matter. */
+    private static final class PatientHost extends ForwardingHost {
+        PatientHost() {
+            super(Host.system());
+        }
+
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, long nanosMax) {
+            super.await(future, Long.MAX_VALUE);
+        }
     }
 
     /** With five seconds for each group, the test would exceed its time. */
