@@ -442,7 +442,7 @@ final class Leading extends Phase {
     void requestPromises(Collection<PeerId> voters) {
         for (PeerId voter : voters) {
             if (!promises.from().contains(voter)) {
-                node().send(voter, new Message.Prepare(ballot(), promises.first()));
+                node().send(voter, new Message.Prepare(ballot(), promises.missingFrom(voter)));
             }
         }
     }

@@ -21,6 +21,9 @@ final class Preparing extends Phase {
     private final long startedAt;
     private long askAgainAt;
 
+    /** When this ballot began, or an incomplete promise last grew. A new ballot would need all its parts again. */
+    private long reportedAt;
+
     /**
      * Creates a new ballot and promises it. The requests are sent when this promise is durable. Only then does the
      * promise count.
@@ -41,6 +44,7 @@ final class Preparing extends Phase {
         promises = new Promises(node.newBallot(), node.chosen() + 1);
         node.promise(promises.ballot());
         startedAt = node.now();
+        reportedAt = startedAt;
         timeoutNanos = node.delays().timeoutNanos();
         prepare();
     }
@@ -50,7 +54,7 @@ final class Preparing extends Phase {
      */
     private void prepare() {
         for (PeerId voter : node().otherVoters()) {
-            long from = promises.from().contains(voter) ? Long.MAX_VALUE : promises.first();
+            long from = promises.missingFrom(voter);
             node().sendPromised(voter, new Message.Prepare(promises.ballot(), from, predecessor));
             asked.add(voter);
         }
@@ -73,7 +77,7 @@ final class Preparing extends Phase {
     }
 
     private long deadline() {
-        long waitsSince = hasQuorum() ? Math.max(startedAt, learner.progressAt()) : startedAt;
+        long waitsSince = hasQuorum() ? Math.max(reportedAt, learner.progressAt()) : reportedAt;
         return waitsSince + timeoutNanos;
     }
 
@@ -128,7 +132,10 @@ final class Preparing extends Phase {
 
     @Override
     void onPromise(PeerId from, Message.Promise promise) {
-        promises.add(from, promise);
+        long missing = promises.missingFrom(from);
+        if (!promises.add(from, promise) && promises.missingFrom(from) > missing) {
+            reportedAt = node().now();
+        }
         learner.knownAt(from, promise.chosen());
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -52,6 +53,18 @@ final class Promises {
     /** Returns the first slot that the promises cover. */
     long first() {
         return first;
+    }
+
+    /**
+     * Returns the slot from which the acceptor must still report. A repeated request begins there, because the parts
+     * of a whole promise may never fit a queue together.
+     */
+    long missingFrom(PeerId acceptor) {
+        if (complete.contains(acceptor)) {
+            return Long.MAX_VALUE;
+        }
+        Pieces so = pieces.get(acceptor);
+        return so == null ? first : firstGap(so.ranges).orElseThrow();
     }
 
     /** Returns the acceptors whose promises are complete. */
@@ -159,16 +172,20 @@ final class Promises {
     }
 
     private boolean joinsUp(NavigableMap<Long, Long> ranges) {
+        return firstGap(ranges).isEmpty();
+    }
+
+    private OptionalLong firstGap(NavigableMap<Long, Long> ranges) {
         long next = first;
         for (Map.Entry<Long, Long> range : ranges.entrySet()) {
             if (range.getKey() > next) {
-                return false;
+                break;
             }
             if (range.getValue() == Long.MAX_VALUE) {
-                return true;
+                return OptionalLong.empty();
             }
             next = Math.max(next, range.getValue() + 1);
         }
-        return false;
+        return OptionalLong.of(next);
     }
 }

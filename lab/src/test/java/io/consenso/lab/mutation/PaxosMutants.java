@@ -117,7 +117,7 @@ final class PaxosMutants {
                         "promise-with-a-gap-counted",
                         "The parts of a promise cover all slots without a gap.",
                         "Promises",
-                        "if (range.getKey() > next) { return false; }",
+                        "if (range.getKey() > next) { break; }",
                         ""),
                 mutant(
                         "promise-for-another-ballot-counted",
