@@ -49,7 +49,7 @@ final class ReadAhead implements LogView {
         this.tail = tail;
         this.lane = lane;
         this.wake = wake;
-        account = budget.open(MemoryBudget.Use.MEMBER_OUTPUT);
+        account = budget.open(MemoryBudget.Use.LOG_READS);
     }
 
     /** Shows the engine what has been read. Call it before the inputs of a run. */
@@ -59,7 +59,7 @@ final class ReadAhead implements LogView {
             arrived = null;
             parts = read;
             isReading = false;
-            // This run moves the entries to the send queues, which have the same share.
+            // This run moves the entries to the send queues.
             account.release(account.heldBytes());
         }
     }

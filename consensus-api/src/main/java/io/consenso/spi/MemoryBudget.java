@@ -44,7 +44,10 @@ public final class MemoryBudget {
     /** What memory is used for. A class and not an enum, so that later builds can add uses. */
     public static final class Use {
         /** Frames of members that the transport is reading. */
-        public static final Use MEMBER_INPUT = new Use("member-input", 5);
+        public static final Use MEMBER_INPUT = new Use("member-input", 2);
+
+        /** Old log entries that are being read for members. */
+        public static final Use LOG_READS = new Use("log-reads", 3);
 
         /** Frames for members that wait to be sent. */
         public static final Use MEMBER_OUTPUT = new Use("member-output", 13);
@@ -88,6 +91,7 @@ public final class MemoryBudget {
         public static List<Use> all() {
             return Arrays.asList(
                     MEMBER_INPUT,
+                    LOG_READS,
                     MEMBER_OUTPUT,
                     INBOX,
                     FORWARDED,

@@ -187,11 +187,15 @@ final class Replication {
                     .load(peer.next(), Math.min(pace.leftBytes(), node.options().inFlightBytesMax()));
             if (until <= peer.next()) {
                 // The runtime polls when it has read the entries. The step then begins again.
+                pace.interrupt();
                 return;
             }
             while (peer.mayAppend(last) && pace.leftBytes() > 0 && peer.next() < until) {
                 long bytesMax = Math.min(pace.leftBytes(), node.options().entriesBytesMax());
                 pace.transferred(appendNext(peer, last, bytesMax));
+            }
+            if (peer.next() >= until) {
+                pace.interrupt();
             }
         }
         if (peer.mayAppend(last)) {

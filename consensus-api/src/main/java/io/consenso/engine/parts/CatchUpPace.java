@@ -23,6 +23,7 @@ public final class CatchUpPace {
     /** What the last step has not used. Negative if it ended with a large entry. */
     private long leftBytes = SAVED_BYTES_MAX;
 
+    private boolean isInterrupted;
     private long stepAtNanos;
     private long lastIndexAtStep;
     private long bytesPerEntry;
@@ -38,16 +39,22 @@ public final class CatchUpPace {
      * @param lastIndex the end of the group's log
      */
     public boolean tryBeginStep(long lastIndex, long nowNanos) {
-        long bytes = Math.min(leftBytes, SAVED_BYTES_MAX)
+        long bytes = (isInterrupted ? leftBytes : Math.min(leftBytes, SAVED_BYTES_MAX))
                 + (nowNanos - stepAtNanos) / NANOS_PER_BYTE
                 + 2 * Math.max(0, lastIndex - lastIndexAtStep) * bytesPerEntry;
         if (bytes < STEP_BYTES) {
             return false;
         }
         leftBytes = bytes;
+        isInterrupted = false;
         stepAtNanos = nowNanos;
         lastIndexAtStep = lastIndex;
         return true;
+    }
+
+    /** Ends the current step because its entries must be read first. The next step gets all its unused bytes. */
+    public void interrupt() {
+        isInterrupted = true;
     }
 
     /** Returns how many bytes the current step may still transfer. */

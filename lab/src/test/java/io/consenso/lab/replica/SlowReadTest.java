@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
+import io.consenso.runtime.NodeOptions;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.testkit.simulation.ForwardingStorage;
@@ -66,6 +67,34 @@ class SlowReadTest extends ReplicaTest {
     }
 
     @Test
+    void aSlowReadTakesNoMemoryFromTheFramesOfOtherGroups() {
+        prepareSlowReads();
+        SimulatedCluster<HookedMachine> other = cluster.furtherGroup("other", engine(), this::machine);
+        NodeOptions small = NodeOptions.builder().memoryBytesMax(5_000_000).build();
+        other.nodeOptions(small);
+        cluster.nodeOptions(small).transport(SendBudgetTest.QueueingTransport::new);
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        other.awaitLeader(SOON);
+        PeerId behind = others(leader).get(0);
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        group.equals(GROUP) && to.equals(behind) ? Verdict.DROP : Verdict.DELIVER);
+        proposeMany(leader, 20, "a");
+        run(200);
+        readTime = Duration.ofSeconds(4);
+        reads = 0;
+
+        simulation.network().unfilter();
+        runUntil(() -> reads > 0);
+
+        for (PeerId peer : others(behind)) {
+            other.await(other.propose(peer, Bytes.wrap(new byte[100_000])), Duration.ofMillis(100));
+        }
+        assertThat(texts(behind)).isEmpty();
+    }
+
+    @Test
     void aLeaderIsElectedAlthoughUncommittedEntriesMustBeReadFromTheDisk() {
         prepareSlowReads();
         PeerId leader = cluster.start().awaitLeader(SOON);
@@ -94,6 +123,28 @@ class SlowReadTest extends ReplicaTest {
         cluster.await(cluster.call(leader, replica -> replica.changeMembership(members)), SOON);
 
         assertAllAgree();
+    }
+
+    @Test
+    void aLearnerThatCatchesUpFromTheDiskGainsOnAFastLog() {
+        prepareSlowReads();
+        PeerId joining = cluster.peer(3);
+        cluster.voters(peer -> others(joining)).joining(List.of(joining));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        Bytes large = Bytes.wrap(new byte[600_000]);
+        readTime = Duration.ofNanos(50_000);
+        for (int i = 0; i < 20; i++) {
+            cluster.await(cluster.propose(leader, large), SOON);
+        }
+        var members = cluster.status(leader).membership().withLearner(joining, joining.value());
+        var unused = cluster.call(leader, replica -> replica.changeMembership(members));
+        runUntil(() -> log(joining).lastIndex() > 4);
+
+        for (int i = 0; i < 30; i++) {
+            cluster.await(cluster.propose(leader, large), SOON);
+        }
+
+        assertThat(log(leader).lastIndex() - log(joining).lastIndex()).isLessThan(10);
     }
 
     private final class SlowLog implements Log {
