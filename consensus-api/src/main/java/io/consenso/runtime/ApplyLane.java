@@ -510,7 +510,7 @@ final class ApplyLane {
         }
         Bytes reply;
         try {
-            reply = read.isBarrier() ? Bytes.EMPTY : machine.query(read.query());
+            reply = read.runOn(machine);
         } catch (Throwable t) {
             Surroundings.isolate(() -> read.future().completeExceptionally(t));
             return;

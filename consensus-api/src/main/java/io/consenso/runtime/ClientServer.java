@@ -46,9 +46,6 @@ final class ClientServer implements Transport.Receiver {
     /** How much longer than its commands a request may be. */
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** Shorter answers are sent without asking the transport for room. */
-    private static final int SHORT_ANSWER_BYTES = 1 << 10;
-
     /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
@@ -59,6 +56,7 @@ final class ClientServer implements Transport.Receiver {
     private final SnapshotServer snapshots;
     private final MemoryBudget.Account memory;
     private final RemoteCalls calls;
+    private final AnswerRoom room;
     private final long requestBytesMax;
 
     /** Since when the commands of a client have found no room. */
@@ -78,6 +76,7 @@ final class ClientServer implements Transport.Receiver {
         ReplicaOptions options = parts.options();
         memory = parts.node().clientMemory().openGroup();
         calls = new RemoteCalls(parts, sessions, memory);
+        room = new AnswerRoom(parts);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
 
@@ -130,6 +129,7 @@ final class ClientServer implements Transport.Receiver {
     @Override
     public void onDisconnect(PeerId peer) {
         pausedAtNanos.remove(peer);
+        room.forget(peer);
         sessions.disconnected(peer);
     }
 
@@ -266,7 +266,7 @@ final class ClientServer implements Transport.Receiver {
         try {
             return switch (request.getRequestCase()) {
                 case QUERY ->
-                    replica.query(frame.query(), mode(request.getQuery()), true)
+                    replica.query(frame.query(), mode(request.getQuery()), () -> room.requireForQuery(client))
                             .thenApply(value -> answer(client, value));
                 case STATUS -> CompletableFuture.completedFuture(status());
                 default -> administer(client, request);
@@ -331,7 +331,7 @@ final class ClientServer implements Transport.Receiver {
                 client,
                 request,
                 (chunk, data) -> part.complete(
-                        hasRoom(client, data) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
+                        room.hasRoom(client, data.length()) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
         return part;
     }
 
@@ -358,16 +358,10 @@ final class ClientServer implements Transport.Receiver {
 
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
     private ClientReply.Builder answer(PeerId client, Bytes value) {
-        if (!sessions.fitsFrame(value) || hasRoom(client, value)) {
-            return value(value);
+        if (sessions.fitsFrame(value)) {
+            room.requireForAnswer(client, value.length());
         }
-        MemoryBudget budget = parts.node().budget();
-        MemoryBudget.Use use = MemoryBudget.Use.CLIENT_OUTPUT;
-        return RemoteCalls.refusal(budget.usedBytes(use) + value.length() > budget.bytesMax(use) / 2);
-    }
-
-    private boolean hasRoom(PeerId client, Bytes value) {
-        return value.length() <= SHORT_ANSWER_BYTES || parts.transport().hasRoom(client, value.length() + 256L);
+        return value(value);
     }
 
     private ClientReply.Builder value(Bytes value) {
@@ -384,6 +378,9 @@ final class ClientServer implements Transport.Receiver {
     private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof AnswerRoom.Missing missing) {
+            return RemoteCalls.refusal(missing.isOverloaded());
+        }
         String message = cause instanceof ConsensusException
                 ? String.valueOf(cause.getMessage())
                 : ForeignText.line(cause.toString());

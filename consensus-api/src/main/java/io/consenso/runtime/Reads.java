@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.ReplicatedState;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.LocalRequests.Wake;
@@ -77,7 +78,7 @@ final class Reads {
     static final class Read {
         private final Bytes query;
         private final boolean trustsLease;
-        private final boolean isRemote;
+        private final @Nullable Runnable remoteCheck;
         private final long deadlineNanos;
 
         /** Replaced by {@link #DONE} after it is done. */
@@ -88,21 +89,32 @@ final class Reads {
 
         private boolean isOverdue;
 
-        /** @param isRemote whether {@link ClientServer} limits it, so that it takes no place of a local query */
-        Read(Bytes query, boolean trustsLease, boolean isRemote, CompletableFuture<Bytes> future, long deadlineNanos) {
+        /**
+         * @param remoteCheck throws if the query should not run any more. A query that has one is limited by {@link
+         *     ClientServer}, and takes no place of a local query
+         */
+        Read(Bytes query, boolean trustsLease, @Nullable Runnable remoteCheck, CompletableFuture<Bytes> future, long deadlineNanos) {
             this.query = query;
             this.trustsLease = trustsLease;
-            this.isRemote = isRemote;
+            this.remoteCheck = remoteCheck;
             this.future = future;
             this.deadlineNanos = deadlineNanos;
         }
 
-        Bytes query() {
-            return query;
-        }
-
         CompletableFuture<Bytes> future() {
             return future;
+        }
+
+        /** Returns the answer of the state machine. Apply lane. */
+        Bytes runOn(ReplicatedState machine) {
+            if (remoteCheck != null) {
+                remoteCheck.run();
+            }
+            return isBarrier() ? Bytes.EMPTY : machine.query(query);
+        }
+
+        private boolean isRemote() {
+            return remoteCheck != null;
         }
 
         private long cost() {
@@ -110,7 +122,7 @@ final class Reads {
         }
 
         @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
-        boolean isBarrier() {
+        private boolean isBarrier() {
             return query == BARRIER;
         }
 
@@ -190,7 +202,7 @@ final class Reads {
         if (closed.isPresent()) {
             throw closed.get();
         }
-        if (!read.isRemote) {
+        if (!read.isRemote()) {
             if (localCount >= countMax) {
                 throw new ConsensusException.Overloaded(localCount + " queries are unanswered on this replica");
             } else if (!memory.tryTake(read.cost())) {
@@ -212,7 +224,7 @@ final class Reads {
             lastLeft = read;
             read.hasLeft = true;
             count--;
-            if (!read.isRemote) {
+            if (!read.isRemote()) {
                 localCount--;
                 memory.giveBack(read.cost());
             } else if (read.isOverdue) {
@@ -338,7 +350,7 @@ final class Reads {
 
     /** {@link ClientServer} stops counting a query when it has failed. */
     private void keepCounting(Read read) {
-        if (read.isRemote && !read.hasLeft && !read.isOverdue) {
+        if (read.isRemote() && !read.hasLeft && !read.isOverdue) {
             read.isOverdue = true;
             overdue.acquire(read.cost());
         }

@@ -252,11 +252,11 @@ public final class Replica implements AutoCloseable {
      * Calls {@link ReplicatedState#query} on this replica. A failed query has no effect, so it can always be retried.
      */
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
-        return query(query, mode, false);
+        return query(query, mode, null);
     }
 
-    /** @param isRemote whether {@link ClientServer} has admitted the query */
-    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, boolean isRemote) {
+    /** @param remoteCheck see {@link Reads.Read}; null for a query of this process */
+    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck) {
         CompletableFuture<Bytes> future = new CompletableFuture<>();
         if (isWitness) {
             future.completeExceptionally(witnessRefusal());
@@ -264,10 +264,10 @@ public final class Replica implements AutoCloseable {
         }
         if (mode.history().isPresent()) {
             ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
-            return parts.identity().query(mode.history().get(), query, bytes -> query(bytes, atIndex, isRemote));
+            return parts.identity().query(mode.history().get(), query, bytes -> query(bytes, atIndex, remoteCheck));
         }
         long now = parts.host().nanoTime();
-        Reads.Read read = new Reads.Read(query, mode.trustsLease(), isRemote, future, deadline(now));
+        Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline(now));
         try {
             OptionalLong index = requests.reads().knownIndex(mode, now);
             if (index.isPresent()) {

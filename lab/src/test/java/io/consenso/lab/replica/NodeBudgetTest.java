@@ -266,6 +266,25 @@ class NodeBudgetTest extends ReplicaTest {
     }
 
     @Test
+    void queriesWhoseAnswersFindNoRoomDoNotKeepTheStateMachineBusy() {
+        PeerId leader = startGroups(1, 1);
+        hooks(leader).answer = answer -> ITEM;
+        Remote remote = remote("remote");
+        clientsHaveRoom = false;
+        budget(leader).open(Use.CLIENT_OUTPUT).acquire(budget(leader).bytesMax(Use.CLIENT_OUTPUT));
+        int before = hooks(leader).queries;
+
+        assertThat(refused(many(30, () -> remote.call(client -> client.query(SMALL)))))
+                .isEqualTo(30);
+        assertThat(hooks(leader).queries - before).isBetween(1, 2);
+
+        hooks(leader).answer = answer -> SMALL;
+        run(100);
+        assertThat(cluster.await(remote.call(client -> client.query(SMALL)), SOON))
+                .isEqualTo(SMALL);
+    }
+
+    @Test
     void aHaltedLeaderReturnsTheMemoryOfAllWaitingRequests() {
         PeerId leader = startGroups(1, 1);
         Remote remote = remote("remote");
