@@ -36,11 +36,30 @@ final class SendQuota {
     @Nullable
     Account tryAcquire(long bytes) {
         Account account = accountFor(bytes);
-        if (account.tryAcquire(bytes)) {
+        if (tryGuaranteed(account, bytes) || account.tryAcquire(bytes)) {
             return account;
         }
         onRefused();
         return null;
+    }
+
+    private boolean tryGuaranteed(Account account, long bytes) {
+        if (bytes <= SHORT_BYTES_MAX) {
+            return false;
+        }
+        synchronized (this) {
+            if (!isGuaranteed(account, bytes)) {
+                return false;
+            }
+            account.acquire(bytes);
+            // A closed account takes nothing.
+            return account.heldBytes() > 0;
+        }
+    }
+
+    /** Each member gets one long frame at a time, so that slow members cannot keep entries from a quorum. */
+    private boolean isGuaranteed(Account account, long bytes) {
+        return !isForClient && bytes > SHORT_BYTES_MAX && account.heldBytes() == 0;
     }
 
     /**
@@ -50,7 +69,7 @@ final class SendQuota {
     boolean hasRoom(long bytes) {
         Account account = accountFor(bytes);
         boolean isModest = account.heldBytes() + bytes <= MemoryBudget.MODEST_BYTES;
-        if (account.hasRoom(bytes) && (!isForClient || isModest || !isHalfUsed())) {
+        if (isGuaranteed(account, bytes) || (account.hasRoom(bytes) && (!isForClient || isModest || !isHalfUsed()))) {
             return true;
         }
         onRefused();
