@@ -16,7 +16,9 @@ class ForeignTextProperties {
             @ForAll @Size(max = 40) char[] text, @ForAll @IntRange(min = 3, max = 100) int lengthMax) {
         String line = ForeignText.line(new String(text), lengthMax);
 
-        assertThat(line).hasSizeLessThanOrEqualTo(lengthMax).doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+        assertThat(line)
+                .hasSizeLessThanOrEqualTo(lengthMax)
+                .doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
         assertThat(ForeignText.line(line, lengthMax)).isEqualTo(line);
     }
 
@@ -24,8 +26,7 @@ class ForeignTextProperties {
     void showsWhatControlsTheDisplayAsEscapes() {
         String text = "a\r\n\t" + new String(new int[] {0x1b, 0x9b, 0x202e, 0x2028, 0xe0041, 0xd800}, 0, 6);
 
-        assertThat(ForeignText.quoted(text))
-                .isEqualTo("'a\\r\\n\\t\\u001b\\u009b\\u202e\\u2028\\udb40\\udc41\\ud800'");
+        assertThat(ForeignText.quoted(text)).isEqualTo("'a\\r\\n\\t\\u001b\\u009b\\u202e\\u2028\\udb40\\udc41\\ud800'");
     }
 
     @Example
@@ -39,7 +40,8 @@ class ForeignTextProperties {
     void cutsBetweenCharacters() {
         assertThat(ForeignText.line("abcdef", 6)).isEqualTo("abcdef");
         assertThat(ForeignText.line("abcdefg", 6)).isEqualTo("abc...");
-        assertThat(ForeignText.line("ab" + Character.toString(0x1f600) + "cde", 6)).isEqualTo("ab...");
+        assertThat(ForeignText.line("ab" + Character.toString(0x1f600) + "cde", 6))
+                .isEqualTo("ab...");
     }
 
     @Example

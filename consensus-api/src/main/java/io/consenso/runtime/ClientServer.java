@@ -331,7 +331,9 @@ final class ClientServer implements Transport.Receiver {
                 client,
                 request,
                 (chunk, data) -> part.complete(
-                        room.hasRoom(client, data.length()) ? value(data).setChunk(chunk) : RemoteCalls.refusal(false)));
+                        room.hasRoom(client, data.length())
+                                ? value(data).setChunk(chunk)
+                                : RemoteCalls.refusal(false)));
         return part;
     }
 

@@ -93,7 +93,12 @@ final class Reads {
          * @param remoteCheck throws if the query should not run any more. A query that has one is limited by {@link
          *     ClientServer}, and takes no place of a local query
          */
-        Read(Bytes query, boolean trustsLease, @Nullable Runnable remoteCheck, CompletableFuture<Bytes> future, long deadlineNanos) {
+        Read(
+                Bytes query,
+                boolean trustsLease,
+                @Nullable Runnable remoteCheck,
+                CompletableFuture<Bytes> future,
+                long deadlineNanos) {
             this.query = query;
             this.trustsLease = trustsLease;
             this.remoteCheck = remoteCheck;

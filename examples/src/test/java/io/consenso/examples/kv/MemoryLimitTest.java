@@ -10,7 +10,6 @@ import io.consenso.examples.kv.KvCommand.Op;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
@@ -159,8 +158,8 @@ class MemoryLimitTest {
             run(Op.SET, "key:" + i, "v".repeat(valueBytes));
             run(expire ? Op.EXPIRE : Op.PERSIST, "key:" + i, 1_000);
         }
-        assertThat((double) usage().bytes() / (usedHeap() - before)).isBetween(0.85, 1.15);
-        Reference.reachabilityFence(store);
+        long grown = usedHeap() - before;
+        assertThat((double) usage().bytes() / grown).isBetween(0.85, 1.15);
     }
 
     /** The serial collector removes all garbage only in every fourth run. */

@@ -185,9 +185,27 @@ class RedisComparisonTest {
 
     @Test
     void aFullStore() throws IOException {
-        requireSame("MSET a 1 b 2 c 3\nCONFIG SET maxmemory 1\nSET a 1\nSET a 1 NX\nSET a 1 EX 100\nSETNX a 1\n"
-                + "GETSET a 1\nINCR a\nDECRBY a 1\nAPPEND a 1\nMSET a 1\nGET a\nEXPIRE a 100\nPERSIST a\nGETDEL a\n"
-                + "DEL b\nDBSIZE\nFLUSHDB\nCONFIG GET maxmemory\n");
+        requireSame("""
+                MSET a 1 b 2 c 3
+                CONFIG SET maxmemory 1
+                SET a 1
+                SET a 1 NX
+                SET a 1 EX 100
+                SETNX a 1
+                GETSET a 1
+                INCR a
+                DECRBY a 1
+                APPEND a 1
+                MSET a 1
+                GET a
+                EXPIRE a 100
+                PERSIST a
+                GETDEL a
+                DEL b
+                DBSIZE
+                FLUSHDB
+                CONFIG GET maxmemory
+                """);
     }
 
     @Test

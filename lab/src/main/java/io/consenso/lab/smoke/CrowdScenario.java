@@ -10,6 +10,7 @@ import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +93,7 @@ final class CrowdScenario implements Smoke.Scenario {
             this.nodes = nodes;
             this.modest = modest;
             addresses = ports.stream()
-                    .map(port -> new InetSocketAddress("127.0.0.1", port))
+                    .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                     .toList();
         }
 

@@ -16,6 +16,7 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,7 +41,9 @@ public final class CrowdedNode {
         LocalProcess.exitWithParent();
         Map<PeerId, InetSocketAddress> peers = new HashMap<>();
         for (int i = 0; i < IDS.size(); i++) {
-            peers.put(PeerId.of(IDS.get(i)), new InetSocketAddress("127.0.0.1", Integer.parseInt(args[3 + i])));
+            peers.put(
+                    PeerId.of(IDS.get(i)),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[3 + i])));
         }
         try (Node node =
                 Node.start(NettyTransport.bind(PeerId.of(args[0]), peers), RocksStorage.at(Path.of(args[2])))) {

@@ -29,6 +29,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ class ApplicationCallsTest {
         }
 
         private NettyTransport bind() throws IOException {
-            return NettyTransport.bind(SELF, Map.of(SELF, new InetSocketAddress("127.0.0.1", 0)));
+            return NettyTransport.bind(SELF, Map.of(SELF, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         }
 
         private Replica start(Node node) throws IOException {

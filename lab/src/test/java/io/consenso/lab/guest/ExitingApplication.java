@@ -15,6 +15,7 @@ import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class ExitingApplication {
     public static void main(String[] args) throws Exception {
         PeerId self = PeerId.of("a");
         Node node = Node.start(
-                NettyTransport.bind(self, Map.of(self, new InetSocketAddress("127.0.0.1", 0))),
+                NettyTransport.bind(self, Map.of(self, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))),
                 RocksStorage.at(Path.of(args[0])));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node)));
         Replica halting = start(node, "listener", () -> {

@@ -113,7 +113,7 @@ final class RudeApplication implements ReplicaListener {
         return call(name);
     }
 
-    private abstract class State {
+    abstract class State {
         public void sessionExpired(long session, long timeMillis) {
             call("sessionExpired");
         }

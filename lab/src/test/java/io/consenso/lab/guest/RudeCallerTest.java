@@ -22,6 +22,7 @@ import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
@@ -199,7 +200,7 @@ class RudeCallerTest {
     }
 
     private static NettyTransport bind() throws IOException {
-        return NettyTransport.bind(SELF, Map.of(SELF, new InetSocketAddress("127.0.0.1", 0)));
+        return NettyTransport.bind(SELF, Map.of(SELF, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     }
 
     private static Replica.Builder replica(Node node, String group) {
