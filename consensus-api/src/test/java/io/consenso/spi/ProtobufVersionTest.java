@@ -16,7 +16,7 @@ final class ProtobufVersionTest {
 
     @Test
     void namesTheSupportedVersionsIfAClassIsMissing() {
-        assertThatThrownBy(() -> ProtobufVersion.require(ClassLoader.getPlatformClassLoader()))
+        assertThatThrownBy(() -> ProtobufVersion.require(new ClassLoader(null) {}))
                 .hasMessage("the class path has no protobuf-java of a known version, "
                         + "but Consenso needs 3.25, or 4.28 or a later 4.x");
     }

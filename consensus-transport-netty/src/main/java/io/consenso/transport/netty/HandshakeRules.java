@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.transport.netty.proto.Hello;
 import io.netty.channel.Channel;
@@ -34,7 +35,7 @@ final class HandshakeRules {
                 .setTo(peer)
                 .setInstance(endpoint.instance())
                 .setClient(options.isClient())
-                .setAddress(AddressText.format(
+                .setAddress(Addresses.format(
                         Objects.requireNonNull(options.peers().get(options.self()))))
                 .build();
     }

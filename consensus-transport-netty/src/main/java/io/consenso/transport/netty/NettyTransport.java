@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget;
@@ -170,7 +171,7 @@ public final class NettyTransport implements Transport {
     public String address() {
         InetSocketAddress own =
                 Objects.requireNonNull(endpoint.options().peers().get(self()));
-        return AddressText.format(
+        return Addresses.format(
                 own.getHostString(), own.getPort() == 0 ? localAddress().getPort() : own.getPort());
     }
 
@@ -183,7 +184,7 @@ public final class NettyTransport implements Transport {
 
     @Override
     public void connect(PeerId peer, String address) {
-        InetSocketAddress parsed = AddressText.parse(address);
+        InetSocketAddress parsed = Addresses.parse(address);
         try {
             connect(peer, parsed);
         } catch (RejectedExecutionException e) {
@@ -197,13 +198,21 @@ public final class NettyTransport implements Transport {
         try {
             if (route != null) {
                 route.setAlternatives(addresses.stream()
-                        .flatMap(text -> AddressText.tryParse(text).stream())
+                        .flatMap(text -> tryParse(text).stream())
                         .toList());
             }
         } catch (RejectedExecutionException e) {
             // The transport is closed.
         }
         return true;
+    }
+
+    private static Optional<InetSocketAddress> tryParse(String address) {
+        try {
+            return Optional.of(Addresses.parse(address));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -229,7 +238,7 @@ public final class NettyTransport implements Transport {
         known.forEach((peer, addresses) -> addresses.stream()
                 .filter(answering::contains)
                 .findFirst()
-                .map(AddressText::format)
+                .map(Addresses::format)
                 .or(() -> addressOf(peer).filter(address -> isConnected(peer)))
                 .ifPresent(address -> found.put(peer, address)));
         return found;

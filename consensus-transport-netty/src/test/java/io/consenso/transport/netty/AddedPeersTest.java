@@ -5,6 +5,7 @@ package io.consenso.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
@@ -120,7 +121,7 @@ class AddedPeersTest {
 
             a.setAlternatives(B, List.of());
             requireArrives(a, b);
-            assertThat(a.addressOf(B)).contains(AddressText.format(old));
+            assertThat(a.addressOf(B)).contains(Addresses.format(old));
         }
     }
 
@@ -129,7 +130,7 @@ class AddedPeersTest {
         NettyTransport b = cluster.startAlone(B, options -> options);
         NettyTransport a = cluster.start(A, AddedPeersTest::quick);
         requireConnected(a, b);
-        String unused = AddressText.format(new Cluster(List.of(A)).address(A));
+        String unused = Addresses.format(new Cluster(List.of(A)).address(A));
         b.connect(A, unused);
         assertThat(b.addressOf(A)).contains(unused);
         b.setAlternatives(A, List.of(a.address()));
@@ -142,7 +143,7 @@ class AddedPeersTest {
         try (ServerSocket first = new ServerSocket(main.getPort(), 5, main.getAddress());
                 ServerSocket second = new ServerSocket(0, 5, main.getAddress())) {
             NettyTransport a = cluster.start(A, AddedPeersTest::quick);
-            a.setAlternatives(B, List.of(AddressText.format(main.getHostString(), second.getLocalPort())));
+            a.setAlternatives(B, List.of(Addresses.format(main.getHostString(), second.getLocalPort())));
             Await.sure("both attempts", () -> a.sockets() == 2);
             try (FakePeer kept = FakePeer.accepted(first, "b", "a")) {
                 Await.sure("connected", () -> a.isConnected(B));
@@ -259,8 +260,8 @@ class AddedPeersTest {
         try (NettyTransport a = NettyTransport.bind(A, Map.of(A, listen))) {
             assertThat(a.address()).isEqualTo("localhost:" + a.localAddress().getPort());
         }
-        assertThat(AddressText.format("::1", 7)).isEqualTo("[::1]:7");
-        assertThat(AddressText.format(AddressText.parse("[::1]:7"))).isEqualTo("[::1]:7");
+        assertThat(Addresses.format("::1", 7)).isEqualTo("[::1]:7");
+        assertThat(Addresses.format(Addresses.parse("[::1]:7"))).isEqualTo("[::1]:7");
     }
 
     private static NettyTransport startElsewhere(PeerId id) throws IOException {

@@ -5,6 +5,7 @@ package io.consenso.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.MemoryBudget;
@@ -117,7 +118,7 @@ class ConnectionLimitTest {
         }
         assertThatThrownBy(() -> FakePeer.connected(member.localAddress(), "z", "b"))
                 .hasMessageContaining("connectionsMax");
-        member.connect(A, AddressText.format(cluster.address(A)));
+        member.connect(A, Addresses.format(cluster.address(A)));
         open.add(FakePeer.connected(member.localAddress(), "a", "b"));
     }
 

@@ -5,6 +5,7 @@ package io.consenso.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Addresses;
 import io.consenso.PeerId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ class ProbeTest {
         try (Cluster cluster = new Cluster(List.of(A, B, C))) {
             cluster.start(B, options -> options.toBuilder().cluster("other").build());
             NettyTransport a = cluster.start(A, options -> options);
-            assertThat(a.probe(Set.of(B, C), TIMEOUT)).isEqualTo(Map.of(B, AddressText.format(cluster.address(B))));
+            assertThat(a.probe(Set.of(B, C), TIMEOUT)).isEqualTo(Map.of(B, Addresses.format(cluster.address(B))));
             assertThat(a.probe(Set.of(C), TIMEOUT)).isEmpty();
         }
     }
@@ -41,7 +42,7 @@ class ProbeTest {
         try (ServerSocket silent = new ServerSocket(0, 50, LOOPBACK);
                 Cluster cluster = new Cluster(List.of(A, B))) {
             NettyTransport a = cluster.start(A, options -> options);
-            String address = AddressText.format(LOOPBACK.getHostAddress(), silent.getLocalPort());
+            String address = Addresses.format(LOOPBACK.getHostAddress(), silent.getLocalPort());
             a.setAlternatives(B, List.of(address));
             assertThat(a.probe(Set.of(B), TIMEOUT)).isEqualTo(Map.of(B, address));
         }
