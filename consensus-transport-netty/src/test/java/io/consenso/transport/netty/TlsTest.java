@@ -23,6 +23,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -136,7 +137,8 @@ class TlsTest {
     }
 
     private NettyOptions.Builder ofClient() {
-        return NettyOptions.client(List.of(cluster.get(A).address()));
+        // The members of the cluster send heartbeats only as often as this timeout needs.
+        return NettyOptions.client(List.of(cluster.get(A).address())).idleTimeout(Duration.ofMinutes(1));
     }
 
     private SSLContext context(TlsOptions files) throws IOException {
