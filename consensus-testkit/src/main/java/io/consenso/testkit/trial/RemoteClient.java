@@ -84,12 +84,17 @@ final class RemoteClient {
                 node.restart();
             }
             case 2, 3, 4 -> replicas.forEach(this::mayCut);
-            case 5 -> node.run(() -> node.host().lane("closing").execute(this::closeClients));
+            // As an event, because a call before the start of the run would drive the simulation.
+            case 5 -> simulation.after(Duration.ZERO, () -> node.run(this::beginToClose));
             default -> {
                 return;
             }
         }
         faults++;
+    }
+
+    private void beginToClose() {
+        node.host().lane("closing").execute(this::closeClients);
     }
 
     /** Closing takes time. Meanwhile the requests of that client fail, and the transport accepts no other one. */
