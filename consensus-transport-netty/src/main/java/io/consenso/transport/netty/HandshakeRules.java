@@ -35,8 +35,8 @@ final class HandshakeRules {
                 .setTo(peer)
                 .setInstance(endpoint.instance())
                 .setClient(options.isClient())
-                .setAddress(Addresses.format(
-                        Objects.requireNonNull(options.peers().get(options.self()))))
+                .setAddress(
+                        Addresses.format(Objects.requireNonNull(options.peers().get(options.self()))))
                 .build();
     }
 
