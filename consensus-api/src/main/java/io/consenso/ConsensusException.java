@@ -182,11 +182,16 @@ public abstract sealed class ConsensusException extends RuntimeException {
          * between replicas.
          */
         public static Rejected by(RuntimeException thrown) {
+            return by((Exception) thrown);
+        }
+
+        /** Like {@link #by(RuntimeException)}, but also for a checked exception, as other JVM languages throw it. */
+        public static Rejected by(Exception thrown) {
             String text = describe(thrown);
             return new Rejected(text.substring(0, Math.min(text.length(), MESSAGE_LENGTH_MAX)));
         }
 
-        private static String describe(RuntimeException thrown) {
+        private static String describe(Exception thrown) {
             String message = String.valueOf(thrown.getMessage());
             if (thrown instanceof Rejected) {
                 return message;

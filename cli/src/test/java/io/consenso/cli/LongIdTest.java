@@ -5,9 +5,7 @@ package io.consenso.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.Command;
 import io.consenso.PeerId;
-import io.consenso.StateMachine;
 import io.consenso.paxos.Paxos;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
@@ -17,7 +15,6 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -98,25 +95,5 @@ class LongIdTest {
                 .execute(arguments);
         assertThat(exitCode).as(output.toString()).isZero();
         return output.toString();
-    }
-
-    private static final class NoState implements StateMachine {
-        @Override
-        public Bytes apply(Command command) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return out -> {};
-        }
-
-        @Override
-        public void restore(InputStream in) {}
     }
 }

@@ -5,12 +5,10 @@ package io.consenso.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.Command;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
-import io.consenso.StateMachine;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
@@ -24,7 +22,6 @@ import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -167,27 +164,7 @@ final class OnlyCopyTest {
     private static Replica replica(Node node) throws IOException {
         return node.replica("intact")
                 .engine(Raft.engine())
-                .stateMachine(new Nothing())
+                .stateMachine(new NoState())
                 .start();
-    }
-
-    private static final class Nothing implements StateMachine {
-        @Override
-        public Bytes apply(Command command) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return out -> {};
-        }
-
-        @Override
-        public void restore(InputStream in) {}
     }
 }

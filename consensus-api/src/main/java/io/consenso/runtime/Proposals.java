@@ -139,7 +139,7 @@ final class Proposals {
 
     /**
      * Removes commands whose futures the caller has cancelled or completed: those at the head, as if they had expired,
-     * and those that were never sent, whose sequence numbers nobody knows. Returns whether there were any.
+     * and those that were never sent, because no log entry has their numbers. Returns whether there were any.
      *
      * @param deadlineNanos the deadline of a new command, which serves as a clock
      */

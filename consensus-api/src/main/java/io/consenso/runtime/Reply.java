@@ -32,10 +32,7 @@ record Reply(Bytes bytes, boolean isRejection) {
 
     /** Returns the description of an exception that is stored in entries and snapshots. */
     static Bytes describe(Exception thrown) {
-        RuntimeException unchecked = thrown instanceof RuntimeException same
-                ? same
-                : new Rejected(thrown.getClass().getName() + ": " + thrown.getMessage());
-        return Bytes.ofUtf8(String.valueOf(Rejected.by(unchecked).getMessage()));
+        return Bytes.ofUtf8(String.valueOf(Rejected.by(thrown).getMessage()));
     }
 
     /** Returns the approximate memory of this reply and its objects. */

@@ -4,8 +4,8 @@ package io.consenso.testkit;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.StateMachine;
-import io.consenso.testkit.history.History;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +25,7 @@ record Answer(String asked, String text) {
         } catch (Exception e) {
             return new Answer(
                     asked,
-                    THROWS
-                            + show(Bytes.ofUtf8(
-                                    String.valueOf(History.rejectedBy(e).getMessage()))));
+                    THROWS + show(Bytes.ofUtf8(String.valueOf(Rejected.by(e).getMessage()))));
         }
     }
 

@@ -4,7 +4,6 @@ package io.consenso.testkit.history;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
-import io.consenso.ConsensusException.Rejected;
 import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.testkit.history.Operation.Moment;
 import io.consenso.testkit.history.Operation.Outcome;
@@ -135,13 +134,5 @@ public final class History {
         return operations.stream()
                 .filter(operation -> operation.outcome() == outcome)
                 .count();
-    }
-
-    /** Returns how a replica rejects a command for which the state machine throws this, checked or not. */
-    public static Rejected rejectedBy(Exception thrown) {
-        return Rejected.by(
-                thrown instanceof RuntimeException unchecked
-                        ? unchecked
-                        : new Rejected(thrown.getClass().getName() + ": " + thrown.getMessage()));
     }
 }

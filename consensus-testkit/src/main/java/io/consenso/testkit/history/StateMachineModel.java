@@ -4,6 +4,7 @@ package io.consenso.testkit.history;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
@@ -80,7 +81,7 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
         try {
             reply = apply(operation, index);
         } catch (Exception e) {
-            reply = History.rejection(History.rejectedBy(e));
+            reply = History.rejection(Rejected.by(e));
         }
         current = new State(capture(), index);
         return Step.of(current, reply);

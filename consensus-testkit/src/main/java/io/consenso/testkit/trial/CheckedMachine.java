@@ -4,6 +4,7 @@ package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
@@ -87,7 +88,7 @@ final class CheckedMachine<S extends ReplicatedState> {
             note(command, operation, reply);
             return reply;
         } catch (Exception e) {
-            note(command, operation, History.rejection(History.rejectedBy(e)));
+            note(command, operation, History.rejection(Rejected.by(e)));
             throw e;
         }
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.ForeignText;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import io.netty.channel.Channel;
@@ -225,7 +226,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof MalformedFrameException) {
             endpoint.counters().bad();
-            end("bad frame from " + (flow == null ? link.peer() : "a client"), RateLimitedLog.reason(cause));
+            end("bad frame from " + (flow == null ? link.peer() : "a client"), ForeignText.reason(cause));
         } else if (cause instanceof IOException) {
             channel.close();
         } else {

@@ -3,6 +3,7 @@
 package io.consenso.transport.netty;
 
 import io.consenso.Addresses;
+import io.consenso.ForeignText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -238,7 +239,7 @@ final class Dialer {
         } catch (Throwable t) {
             // No thread could be created, or the transport is closing.
             isLookingUp = false;
-            failed(RateLimitedLog.reason(t));
+            failed(ForeignText.reason(t));
         }
     }
 
@@ -254,7 +255,7 @@ final class Dialer {
         } catch (UnknownHostException e) {
             failed("unknown host " + address.getHostString());
         } catch (Throwable t) {
-            failed(RateLimitedLog.reason(t));
+            failed(ForeignText.reason(t));
         } finally {
             isLookingUp = false;
         }
@@ -277,7 +278,7 @@ final class Dialer {
         channel = connecting.channel();
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                failed(RateLimitedLog.reason(done.cause()));
+                failed(ForeignText.reason(done.cause()));
             }
         });
     }

@@ -239,10 +239,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         try {
             Optional<String> ofTls = endpoint.tls().flatMap(tls -> tls.failure(cause));
             if (ofTls.isEmpty() && cause instanceof IOException && !(cause instanceof MalformedFrameException)) {
-                giveUp(ctx, RateLimitedLog.reason(cause));
+                giveUp(ctx, ForeignText.reason(cause));
             } else if (!isOver) {
                 endpoint.counters().bad();
-                String reason = ofTls.orElse(RateLimitedLog.reason(cause));
+                String reason = ofTls.orElse(ForeignText.reason(cause));
                 if (ofTls.isPresent() ? Tls.isRefusal(cause) : cause instanceof MalformedFrameException) {
                     refuse(ctx, reason);
                 } else {

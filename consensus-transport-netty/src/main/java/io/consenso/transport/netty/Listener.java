@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.ForeignText;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -43,7 +44,7 @@ final class Listener {
     }
 
     private static BindException refusal(InetSocketAddress address, Throwable cause) {
-        BindException refusal = new BindException("cannot listen on " + address + ": " + RateLimitedLog.reason(cause));
+        BindException refusal = new BindException("cannot listen on " + address + ": " + ForeignText.reason(cause));
         refusal.initCause(cause);
         return refusal;
     }

@@ -79,11 +79,6 @@ final class RateLimitedLog {
         LOG.error("{}: the receiver of group {} threw an exception", self, group, cause);
     }
 
-    /** Returns the message of the exception, or its class name if it has no message. */
-    static String reason(Throwable cause) {
-        return ForeignText.reason(cause);
-    }
-
     private void log(Level level, String topic, String message) {
         int suppressed = begin(topic, nanoClock.getAsLong());
         if (suppressed >= 0) {

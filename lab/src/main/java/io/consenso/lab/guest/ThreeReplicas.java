@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.guest;
 
+import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.PeerId;
@@ -138,9 +139,7 @@ public final class ThreeReplicas {
     }
 
     private long useClient(String group) throws Exception {
-        List<String> addresses = peers.values().stream()
-                .map(address -> address.getHostString() + ":" + address.getPort())
-                .toList();
+        List<String> addresses = peers.values().stream().map(Addresses::format).toList();
         try (NettyTransport transport = bind(NettyOptions.client(addresses), "admin");
                 Client client = Client.open(transport, group, CLIENT)) {
             List<CompletableFuture<Bytes>> replies = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a parser answers any input with a value or with its own error, and with memory in proportion to the input.
- * Allocation also stands for time, which depends on the machine. The properties of package-private decoders are in this
+ * It measures allocation, because time depends on the machine. The properties of package-private decoders are in this
  * module, in the package of the decoder.
  */
 public final class AnyInput {

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the ids and addresses in which builds differ. A replica at version 2 of the library stands for a build without
- * long ids, and a transport that accepts every address for one with a lenient parser.
+ * Tests the ids and addresses in which builds differ. A replica at version 2 of the library simulates a build without
+ * long ids, and a transport that accepts every address simulates one with a lenient parser.
  */
 class IdAndAddressTest extends EngineTest {
     private static final String GROUP = "g";
