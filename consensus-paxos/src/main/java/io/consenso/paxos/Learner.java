@@ -104,6 +104,17 @@ final class Learner {
         advance();
     }
 
+    /**
+     * Stores the last chosen slot if nothing has followed it for some time. After a restart, peers can confirm only the
+     * last slot that they have compacted, and a replica with a full disk could not fetch their snapshot.
+     */
+    void storeIfIdle() {
+        if (node.now() - progressAt >= node.options().heartbeatInterval().toNanos()
+                && node.storedChosen() < node.chosen() - 1) {
+            node.storeChosen();
+        }
+    }
+
     private void advance() {
         long before = node.chosen();
         long slot = before;
@@ -432,17 +443,18 @@ final class Learner {
         boolean isWitness = node.isWitness(from);
         long told = isWitness ? Math.min(request.last(), node.chosen()) : node.chosen();
         long floor = node.records().floor().index();
-        if (request.first() <= floor) {
+        long last = Math.min(request.last(), node.chosen());
+        // The ballot of the floor is known, so a peer that has this record needs no snapshot.
+        List<Run> same = request.first() < floor ? List.of() : same(request, last);
+        long lacking = firstLacking(request, same);
+        if (lacking <= floor) {
             SnapshotMeta meta = node.snapshot()
                     .orElseThrow(() -> new InvariantViolation("the log is compacted, but there is no snapshot"));
             node.send(from, new SnapshotOffer(told, meta));
             return;
         }
-        long last = Math.min(request.last(), node.chosen());
-        List<Run> same = same(request, last);
         List<Entry> entries = new ArrayList<>();
         long budget = Math.max(request.bytesMax(), 1);
-        long lacking = firstLacking(request, same);
         long loaded = lacking > last ? last : Math.min(last, node.records().load(lacking, budget) - 1);
         if (lacking <= last && loaded < lacking) {
             unanswered.put(from, request);

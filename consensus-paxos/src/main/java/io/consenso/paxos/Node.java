@@ -213,6 +213,11 @@ final class Node {
         chosen = slot;
     }
 
+    /** Returns the last chosen slot in the newest write. */
+    long storedChosen() {
+        return hardState.watermark();
+    }
+
     /** Makes the next write store the last chosen slot, even if it contains nothing else. */
     void storeChosen() {
         isWatermarkDue |= hardState.watermark() < chosen;
@@ -286,8 +291,8 @@ final class Node {
 
     /**
      * Returns the changes since the last poll. A batch gets a new number unless it is empty. The last chosen slot is
-     * stored only when there is something else to write, when a vote reports it, or when it ends the decisions of the
-     * old voters.
+     * stored only when there is something else to write, after {@link #storeChosen}, or when it ends the decisions of
+     * the old voters.
      */
     Log.Batch drainWrite() {
         Optional<Bytes> state = Optional.empty();

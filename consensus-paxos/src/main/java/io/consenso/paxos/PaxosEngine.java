@@ -107,7 +107,9 @@ final class PaxosEngine implements Engine<Message> {
             acceptor.onHeartbeat(from, heartbeat);
         }
         learner.watermark(from, message.ballot(), message.watermark());
-        if (message instanceof Message.TakeOver request) {
+        if (message instanceof Message.Heartbeat) {
+            learner.storeIfIdle();
+        } else if (message instanceof Message.TakeOver request) {
             proposer.onTakeOver(request);
         }
     }

@@ -325,6 +325,39 @@ class LearnerScenarioTest {
                 .containsExactly(new Ready.Send<>(N3, learnReply(2, entry(2, OLD, "b"))));
     }
 
+    /** A replica with a full disk could not store a snapshot. */
+    @Test
+    void aPeerThatHasTheLastCompactedRecordNeedsNoSnapshot() {
+        EngineHarness harness = new EngineHarness()
+                .knowing(OLD, 3, entry(1, OLD, "a"), entry(2, OLD, "b"), entry(3, OLD, "c"))
+                .start();
+        harness.engine().snapshotTaken(meta(2, OLD), 2);
+        harness.pollAndPersist();
+        Message.Run same = new Message.Run(2, 2, OLD);
+        assertThat(sent(harness.receive(N3, learnRequest(2, 3, same)).poll()))
+                .containsExactly(new Ready.Send<>(
+                        N3, new Message.LearnReply(3, List.of(same), List.of(entry(3, OLD, "c")), false)));
+        for (Message request : List.of(
+                learnRequest(2, 3, new Message.Run(2, 2, NEW)), learnRequest(1, 3, new Message.Run(1, 2, OLD)))) {
+            assertThat(sent(harness.receive(N3, request).poll()))
+                    .containsExactly(new Ready.Send<>(N3, new Message.SnapshotOffer(3, meta(2, OLD))));
+        }
+    }
+
+    /** After a restart, no peer could confirm these records if all have compacted them. */
+    @Test
+    void anIdleFollowerStoresThatItsLastRecordsAreChosen() {
+        EngineHarness harness = new EngineHarness().start();
+        harness.receive(N3, accept(NEW, 0, entry(1, NEW, "a"), entry(2, NEW, "b")))
+                .pollAndPersist();
+        Message heartbeat = new Message.Heartbeat(NEW, 2, 2);
+        assertThat(harness.receive(N3, heartbeat).poll().persist().isEmpty()).isTrue();
+        harness.passTime(PaxosOptions.defaults().heartbeatInterval().toNanos());
+        assertThat(harness.receive(N3, heartbeat).pollAndPersist().persist().hardState())
+                .hasValueSatisfying(
+                        state -> assertThat(HardState.decode(state).watermark()).isEqualTo(2));
+    }
+
     /**
      * The replica crashed between the snapshot and the compaction. The log may contain lost votes below the snapshot,
      * and valid votes above it. Source: PhxPaxos issue 33.
