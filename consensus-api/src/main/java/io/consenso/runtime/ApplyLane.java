@@ -321,9 +321,10 @@ final class ApplyLane {
     }
 
     /**
-     * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done}.
+     * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done},
+     * or {@code lost} if the snapshot is damaged.
      */
-    void restore(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done) {
+    void restore(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
         lane.execute(() -> {
             if (stopped || closing) {
                 return;
@@ -337,6 +338,9 @@ final class ApplyLane {
                 done.accept(snapshot.meta());
                 serveGranted();
                 executeIfDue();
+            } catch (IntactSnapshots.DamagedException e) {
+                LOG.warn("{}: fetches a snapshot again: {}", parts.name(), e.getMessage());
+                lost.run();
             } catch (Throwable t) {
                 // The state may be half the old one and half the new one.
                 fail(t);

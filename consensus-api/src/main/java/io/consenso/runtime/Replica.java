@@ -567,10 +567,14 @@ public final class Replica implements AutoCloseable {
 
         @Override
         public void fetched(SnapshotStore.Stored snapshot) {
-            apply.restore(snapshots.store(), snapshot, meta -> {
-                loop.snapshotInstalled(meta);
-                parts.callbacks().tell(listener -> listener.onSnapshot(meta, true));
-            });
+            apply.restore(
+                    snapshots.store(),
+                    snapshot,
+                    meta -> {
+                        loop.snapshotInstalled(meta);
+                        parts.callbacks().tell(listener -> listener.onSnapshot(meta, true));
+                    },
+                    loop::snapshotLost);
         }
 
         @Override

@@ -424,6 +424,11 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         });
     }
 
+    /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
+    void snapshotLost() {
+        input(snapshots.transfer()::lost);
+    }
+
     void fetchFailed(Progress.Fetch fetch) {
         input(() -> engine.fetchFailed(fetch));
     }

@@ -128,6 +128,12 @@ final class SnapshotTransfer {
         wanted = Optional.empty();
     }
 
+    /** Reports that the last fetched snapshot cannot be restored, so that it is fetched again. Loop lane. */
+    void lost() {
+        lane.execute(() -> finished = Optional.empty());
+        restored();
+    }
+
     void onChunk(PeerId from, SnapshotChunk chunk, Bytes data) {
         long commitIndex = progress.get().commitIndex();
         boolean isLeader = progress.get().leader().equals(Optional.of(from));

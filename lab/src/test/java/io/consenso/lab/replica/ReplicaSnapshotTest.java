@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
@@ -619,6 +620,18 @@ class ReplicaSnapshotTest extends ReplicaTest {
         others(behind).forEach(peer -> node(peer).disk().damageSnapshot(GROUP));
         cluster.restart(behind);
         cluster.awaitConverged(SOON);
+        assertAllAgree();
+        assertThat(hooks(behind).restores).isEqualTo(1);
+    }
+
+    @Test
+    void aFetchedSnapshotThatIsDamagedBeforeItsRestoreIsFetchedAgain() {
+        PeerId behind = leaveBehind(3, 1);
+        restart(behind);
+        hooks(behind).query = query -> node(behind).takes(Duration.ofSeconds(5));
+        var unused = cluster.query(behind, Bytes.EMPTY, ReadMode.LOCAL);
+        runUntil(() -> snapshots(behind).latest().isPresent());
+        node(behind).disk().damageSnapshot(GROUP);
         assertAllAgree();
         assertThat(hooks(behind).restores).isEqualTo(1);
     }
