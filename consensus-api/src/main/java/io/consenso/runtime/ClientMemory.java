@@ -12,14 +12,17 @@ import java.util.Optional;
 
 /**
  * Draws the requests of a node's remote clients from the budget. The first small requests of a client have an account
- * of their own, so that other clients cannot displace them. All others share the account of their group, so that one
- * group cannot displace the others, however many clients it has. Thread-safe.
+ * of their own, so that other clients cannot displace them. Its commands have another one than its queries. All further
+ * requests share the account of their group, so that one group cannot displace the others, however many clients it has.
+ * Thread-safe.
  */
 final class ClientMemory {
     private final MemoryBudget budget;
 
     /** The clients that hold memory. Guarded by this. */
-    private final Map<PeerId, Account> clients = new HashMap<>();
+    private final Map<Owner, Account> clients = new HashMap<>();
+
+    private record Owner(PeerId client, boolean isCommands) {}
 
     ClientMemory(MemoryBudget budget) {
         this.budget = budget;
@@ -29,8 +32,17 @@ final class ClientMemory {
         return budget.open(Use.CLIENT_REQUESTS);
     }
 
-    /** Takes memory for a request, if there is room. Returns what releases it, which must run exactly once. */
-    synchronized Optional<Runnable> tryAcquire(PeerId client, Account group, long bytes) {
+    /** Takes memory for commands, if there is room. Returns what releases it, which must run exactly once. */
+    Optional<Runnable> tryAcquireForCommands(PeerId client, Account group, long bytes) {
+        return tryAcquire(new Owner(client, true), group, bytes);
+    }
+
+    /** Does the same as {@link #tryAcquireForCommands} for a query or another call. */
+    Optional<Runnable> tryAcquireForCall(PeerId client, Account group, long bytes) {
+        return tryAcquire(new Owner(client, false), group, bytes);
+    }
+
+    private synchronized Optional<Runnable> tryAcquire(Owner client, Account group, long bytes) {
         Account known = clients.get(client);
         Account own = known == null ? budget.open(Use.CLIENT_REQUESTS) : known;
         if (own.heldBytes() + bytes > MemoryBudget.MODEST_BYTES) {
@@ -43,7 +55,7 @@ final class ClientMemory {
         return Optional.of(() -> release(client, own, bytes));
     }
 
-    private synchronized void release(PeerId client, Account own, long bytes) {
+    private synchronized void release(Owner client, Account own, long bytes) {
         own.release(bytes);
         if (own.heldBytes() == 0) {
             clients.remove(client);

@@ -123,7 +123,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private Optional<Runnable> acquire(PeerId client, long bytes) {
-        return parts.node().clientMemory().tryAcquire(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
+        return parts.node().clientMemory().tryAcquireForCommands(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
     }
 
     @Override

@@ -76,6 +76,11 @@ record Envelope(Kind kind, long storageId, long addressee, Version version, Disk
             this.code = (byte) code;
         }
 
+        /** Returns whether the frame has this kind, without parsing it. */
+        boolean isOf(Bytes frame) {
+            return !frame.isEmpty() && frame.get(0) == code;
+        }
+
         private static Kind of(byte code) throws MalformedFrameException {
             for (Kind kind : KINDS) {
                 if (kind.code == code) {

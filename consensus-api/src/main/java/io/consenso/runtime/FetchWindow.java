@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 final class FetchWindow {
     static final int CHUNKS_MAX = 4;
-    private static final int CHUNK_BYTES_MIN = 4 << 10;
+    static final int CHUNK_BYTES_MIN = 4 << 10;
     private static final long QUEUE_NANOS = Duration.ofMillis(150).toNanos();
     private static final long TIMEOUT_NANOS_MIN = Duration.ofMillis(500).toNanos();
     private static final long TIMEOUT_NANOS_MAX = Duration.ofSeconds(30).toNanos();

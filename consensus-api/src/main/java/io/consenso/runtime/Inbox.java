@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.Bytes;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
@@ -49,6 +50,11 @@ final class Inbox {
         served = budget.open(Use.INBOX);
     }
 
+    /** Returns the length up to which all chunks of a fetch find room together. */
+    static long chunkBytesMax(MemoryBudget budget) {
+        return Math.max(FetchWindow.CHUNK_BYTES_MIN, budget.bytesMax(Use.INBOX) / (2 * FetchWindow.CHUNKS_MAX));
+    }
+
     void add(Input input) {
         waiting.add(input);
         if (isClosed) {
@@ -57,9 +63,12 @@ final class Inbox {
     }
 
     /** Adds the input for a frame of a member. Returns false if the budget has no room for it. */
-    boolean addFrame(int length, Input input) {
-        long bytes = (long) length + FRAME_COST_BYTES;
-        boolean isSmall = length <= SMALL_FRAME_BYTES && small.heldBytes() < SMALL_FRAMES_BYTES_MAX;
+    boolean addFrame(Bytes frame, Input input) {
+        long bytes = (long) frame.length() + FRAME_COST_BYTES;
+        // A fetch does not ask for less than the shortest chunks, and a lost chunk stops it for a timeout.
+        int chunkBytes = Envelope.Kind.SNAPSHOT_CHUNK.isOf(frame) ? FetchWindow.CHUNK_BYTES_MIN : 0;
+        boolean isSmall =
+                frame.length() <= SMALL_FRAME_BYTES + chunkBytes && small.heldBytes() < SMALL_FRAMES_BYTES_MAX;
         if (isSmall) {
             small.acquire(bytes);
         } else if (!large.tryAcquire(bytes)) {

@@ -16,8 +16,7 @@ final class LogMemory {
     private final Account cache;
     private final Runnable wake;
 
-    /** The rest of the share stays for entries that the state machines still need. */
-    private final long appliedBytesMax;
+    private final long cacheBytesMax;
 
     /** The unsynced entries, and what this run has reserved. The account holds more if a wait has ended. */
     private long claimed;
@@ -31,11 +30,12 @@ final class LogMemory {
         this.wake = wake;
         unsynced = budget.open(Use.UNSYNCED);
         cache = budget.open(Use.CACHE);
-        appliedBytesMax = budget.bytesMax(Use.CACHE) / 2;
+        cacheBytesMax = budget.bytesMax(Use.CACHE);
     }
 
     /** Reserves memory for received entries. Returns false if there is none. */
-    boolean tryReserve(long bytes) {
+    boolean tryReserve(int entries, long entryBytes) {
+        long bytes = entryBytes + (long) entries * LogTail.ENTRY_COST_BYTES;
         boolean isReserved = unsynced.tryAcquire(bytes);
         claimed += isReserved ? bytes : 0;
         return isReserved;
@@ -64,20 +64,27 @@ final class LogMemory {
 
     /** Removes applied entries while the node keeps too many. */
     void applied(long index) {
-        tail.applied(index, appliedBytesMax);
+        // The rest of the share stays for entries that the state machines still need.
+        tail.applied(index, cacheBytesMax / 2);
     }
 
     /** Draws what the log holds now, and returns the rest. Removes durable entries for which there is no room. */
     void settle() {
         isProbed &= isWaiting;
         isWaiting = false;
-        claimed = tail.unsyncedBytes();
-        resize(unsynced, claimed);
-        long more = tail.cachedBytes() - cache.heldBytes();
-        if (more > 0 && !cache.hasRoom(more)) {
+        long cached = tail.cachedBytes();
+        long more = cached - cache.heldBytes();
+        long stuck = 0;
+        // These may be many entries, so they do not pass as one long item.
+        if (more > 0 && (more > cacheBytesMax || !cache.hasRoom(more))) {
             tail.shrinkCache(cache.heldBytes());
+            cached = Math.min(tail.cachedBytes(), cache.heldBytes());
+            // Durable entries stay while one with a lower index waits for the disk.
+            stuck = tail.cachedBytes() - cached;
         }
-        resize(cache, tail.cachedBytes());
+        claimed = tail.unsyncedMemoryBytes() + stuck;
+        resize(unsynced, claimed);
+        resize(cache, cached);
     }
 
     private static void resize(Account account, long bytes) {

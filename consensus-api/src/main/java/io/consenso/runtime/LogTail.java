@@ -26,7 +26,7 @@ final class LogTail implements LogView {
     private static final int RING_MIN = 16;
 
     /** What the objects of an entry take beyond {@link Entry#size}. */
-    private static final int ENTRY_COST_BYTES = 96;
+    static final int ENTRY_COST_BYTES = 96;
 
     private final Log log;
     private final long cacheBytes;
@@ -45,6 +45,7 @@ final class LogTail implements LogView {
     private int memoryEntries;
     private long changedFrom = Long.MAX_VALUE;
     private long unsyncedBytes;
+    private int unsyncedEntries;
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
 
     /**
@@ -53,7 +54,7 @@ final class LogTail implements LogView {
      */
     private final TreeMap<Long, Rewritten> rewritten = new TreeMap<>();
 
-    private record InFlight(long batch, long lowestIndex, long bytes) {}
+    private record InFlight(long batch, long lowestIndex, int entries, long bytes) {}
 
     private record Rewritten(long batch, Entry entry) {}
 
@@ -76,8 +77,10 @@ final class LogTail implements LogView {
         change.compactTo().ifPresent(this::compact);
         if (!change.entries().isEmpty()) {
             long bytes = Entry.sizeOf(change.entries());
-            inFlight.add(new InFlight(batch, change.entries().get(0).index(), bytes));
+            inFlight.add(new InFlight(
+                    batch, change.entries().get(0).index(), change.entries().size(), bytes));
             unsyncedBytes += bytes;
+            unsyncedEntries += change.entries().size();
             for (Entry entry : change.entries()) {
                 if (entry.index() > floor.index()) {
                     put(batch, entry);
@@ -89,7 +92,9 @@ final class LogTail implements LogView {
     /** Reports that all writes up to and including this batch are durable. Their entries may be removed from memory. */
     synchronized void persisted(long batch) {
         while (!inFlight.isEmpty() && inFlight.peek().batch() <= batch) {
-            unsyncedBytes -= inFlight.remove().bytes();
+            InFlight written = inFlight.remove();
+            unsyncedBytes -= written.bytes();
+            unsyncedEntries -= written.entries();
         }
         rewritten.values().removeIf(write -> write.batch() <= batch);
         long keepFrom = firstUnsynced();
@@ -114,9 +119,14 @@ final class LogTail implements LogView {
         }
     }
 
-    /** Returns the memory of the durable entries, and of the objects of all entries, in bytes. */
+    /** Returns the memory of the durable entries, in bytes. */
     synchronized long cachedBytes() {
-        return Math.max(0, memoryBytes - unsyncedBytes) + (long) memoryEntries * ENTRY_COST_BYTES;
+        return Math.max(0, memoryBytes + (long) memoryEntries * ENTRY_COST_BYTES - unsyncedMemoryBytes());
+    }
+
+    /** Returns the memory of the entries that are not durable yet, in bytes. */
+    synchronized long unsyncedMemoryBytes() {
+        return unsyncedBytes + (long) unsyncedEntries * ENTRY_COST_BYTES;
     }
 
     /** Removes durable entries from memory until {@link #cachedBytes} is at most this. */

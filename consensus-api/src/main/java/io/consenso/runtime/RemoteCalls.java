@@ -110,7 +110,7 @@ final class RemoteCalls {
                 Math.max(0, request.getReadSnapshot().getBytesMax()),
                 parts.options().snapshotChunkBytes());
         long bytes = (long) frameBytes + request.getSerializedSize() + chunkBytes + CALL_COST_BYTES;
-        Optional<Runnable> release = parts.node().clientMemory().tryAcquire(id.client(), memory, bytes);
+        Optional<Runnable> release = parts.node().clientMemory().tryAcquireForCall(id.client(), memory, bytes);
         if (release.isEmpty()) {
             limit.release(frameBytes);
             return refuse(id, request, request.hasQuery() && !isClosed);

@@ -331,7 +331,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         parts.node().addresses().received(from);
-        if (inbox.addFrame(frame.length(), () -> receive(from, frame))) {
+        if (inbox.addFrame(frame, () -> receive(from, frame))) {
             wake();
         } else if (!stopped) {
             framesDropped.incrementAndGet();
@@ -821,7 +821,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (!entries.isEmpty() || !requested.isEmpty()) {
             long bytes = Entry.sizeOf(entries);
             if ((bytes > 0 && log.tail().isFullWith(entryBytesReceived))
-                    || !memory.tryReserve(bytes + Entry.sizeOf(requested))) {
+                    || !memory.tryReserve(entries.size() + requested.size(), bytes + Entry.sizeOf(requested))) {
                 framesDropped.incrementAndGet();
                 return;
             }

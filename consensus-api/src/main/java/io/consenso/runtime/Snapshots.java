@@ -34,7 +34,9 @@ record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer se
         Host host = parts.host();
         Host.Lane writing = host.lane(parts.name() + "-snapshot");
         Host.Lane transferring = host.lane(parts.name() + "-transfer");
-        int chunkBytesMax = parts.options().snapshotChunkBytes();
+        int chunkBytesMax = (int) Math.min(
+                parts.options().snapshotChunkBytes(),
+                Inbox.chunkBytesMax(parts.node().budget()));
         return new Snapshots(
                 store,
                 new SnapshotWriter(parts.name(), store, writing, parts.callbacks()),

@@ -40,6 +40,16 @@ final class LogTailTest {
         assertThat(disk.lastIndex()).isZero();
     }
 
+    /** The cache could not give their memory back. */
+    @Test
+    void entriesCountAsCachedOnlyWhenTheyAreDurable() {
+        LogTail tail = new LogTail(disk, 1 << 20, 1 << 20, nodeBytes);
+        tail.append(1, puts(entry(1, 1), entry(2, 1)));
+        assertThat(tail.cachedBytes()).isZero();
+        tail.persisted(1);
+        assertThat(tail.cachedBytes()).isGreaterThan(2L * entry(1, 1).size());
+    }
+
     /**
      * A snapshot was installed, and an append arrived in the same run of the loop. The array in memory must not cover
      * the gap between the old and the new entries.

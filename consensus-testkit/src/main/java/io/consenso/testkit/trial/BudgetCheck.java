@@ -29,6 +29,9 @@ final class BudgetCheck {
     /** What a replica accepts of small frames, whatever the budget says. */
     private static final long SMALL_FRAMES_BYTES = 257 << 10;
 
+    /** The objects of the empty entries that Multi-Paxos appends at once when the members change. They are one item. */
+    private static final long EMPTY_ENTRIES_BYTES = 1024 * 96;
+
     /** No request takes less. */
     private static final int REQUEST_BYTES_MIN = 160;
 
@@ -66,7 +69,8 @@ final class BudgetCheck {
     private Optional<String> excess(PeerId peer, MemoryBudget budget) {
         wasExhausted |= budget.refusals() > 0;
         for (Use use : Use.all()) {
-            if (budget.usedBytes(use) > budget.bytesMax(use) + allowance(use)) {
+            long objects = use.equals(Use.UNSYNCED) ? groups.size() * EMPTY_ENTRIES_BYTES : 0;
+            if (budget.usedBytes(use) > budget.bytesMax(use) + allowance(use) + objects) {
                 return Optional.of(
                         "has " + budget.usedBytes(use) + " bytes of " + use + " in a share of " + budget.bytesMax(use));
             }
@@ -78,6 +82,9 @@ final class BudgetCheck {
         long unsynced = running.stream().mapToLong(Status::unsyncedBytes).sum();
         if (unsynced > budget.usedBytes(Use.UNSYNCED)) {
             return Optional.of("does not count all " + unsynced + " unsynced bytes");
+        }
+        if (unsynced > budget.bytesMax(Use.UNSYNCED) + allowance(Use.UNSYNCED)) {
+            return Optional.of("admits " + unsynced + " unsynced bytes to a share of " + budget.bytesMax(Use.UNSYNCED));
         }
         long pending = running.stream().mapToLong(Status::pending).sum();
         long counted = budget.usedBytes(Use.LOCAL_REQUESTS) + budget.usedBytes(Use.CLIENT_REQUESTS);

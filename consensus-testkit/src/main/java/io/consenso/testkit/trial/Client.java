@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.runtime.Replica;
@@ -28,6 +29,7 @@ final class Client {
 
     private static final Duration WITHIN_BURST = Duration.ofNanos(250_000);
     private static final Duration BETWEEN_BURSTS = Duration.ofSeconds(3);
+    private static final Duration AFTER_OVERLOAD = Duration.ofSeconds(10);
 
     private final Simulation simulation;
     private final SimulatedCluster<?> cluster;
@@ -165,8 +167,13 @@ final class Client {
         return remote.isPresent();
     }
 
+    /** The client's own queries may take all its places. So it sends no others for a while if this one is refused. */
     CompletableFuture<Bytes> askRemotely(boolean isQuery) {
-        return askRemotely(drawn(workload.next(random, number), isQuery));
+        return askRemotely(drawn(workload.next(random, number), isQuery)).whenComplete((reply, failure) -> {
+            if (isQuery && failure != null && failure.getCause() instanceof ConsensusException.Overloaded) {
+                pause(AFTER_OVERLOAD);
+            }
+        });
     }
 
     private CompletableFuture<Bytes> askRemotely(Workload.Request request) {

@@ -149,6 +149,34 @@ class NodeBudgetTest extends ReplicaTest {
     }
 
     @Test
+    void aReplicaDropsNoChunkThatItHasRequested() {
+        options.trailingEntries(0);
+        prepare(3, 1);
+        cluster.nodeOptions(NodeOptions.builder().memoryBytesMax(64 << 10).build());
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        PeerId behind = others(leader).get(0);
+        cluster.crash(behind);
+        propose(leader, "x".repeat(300_000));
+        others(behind).forEach(this::checkpoint);
+        restart(behind);
+        assertAllAgree();
+        assertThat(cluster.status(behind).framesDropped()).isZero();
+    }
+
+    @Test
+    void theQueriesOfAClientDoNotDisplaceItsCommands() {
+        options.servesClients(true);
+        prepare(1, 1);
+        cluster.nodeOptions(NodeOptions.builder().memoryBytesMax(64 << 10).build());
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        Remote remote = remote("remote");
+        var queries = many(30, () -> remote.call(client -> client.query(SMALL, ReadMode.atLeast(1_000))));
+        assertThat(refused(queries)).isPositive();
+        cluster.await(remote.call(client -> client.propose(SMALL)), Duration.ofMillis(100));
+        assertThat(texts(leader)).hasSize(2);
+    }
+
+    @Test
     void theUnsyncedEntriesOfAllGroupsShareOneLimit() {
         PeerId leader = startGroups(1, 10);
         node(leader).disk().stall(Duration.ofSeconds(3));
