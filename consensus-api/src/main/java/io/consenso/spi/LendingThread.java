@@ -13,4 +13,16 @@ public interface LendingThread {
      * @return false if the thread cannot run the task, because no other thread could do its work
      */
     boolean lend(Runnable task);
+
+    /**
+     * Runs the task on this thread after it has delivered all frames of its current pass over the sockets, and before
+     * it writes the frames that were sent meanwhile, sleeps or is lent. Tasks run in the order of the calls. Those that
+     * such a task adds run in the same pass. The task must be short and must not block. Only this thread may call this
+     * method.
+     *
+     * @return false if the thread is not in such a pass. The caller must then run the task itself. By default, false
+     */
+    default boolean afterPass(Runnable task) {
+        return false;
+    }
 }
