@@ -39,7 +39,7 @@
     <module>consensus-paxos</module>
     <module>consensus-raft</module>
     <module>consensus-transport-netty</module>
-    <module>consensus-micrometer</module>
+    <module>integrations/micrometer</module>
     <module>cli</module>
     <module>examples</module>
     <module>lab</module>

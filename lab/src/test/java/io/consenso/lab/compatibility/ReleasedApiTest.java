@@ -32,6 +32,7 @@ class ReleasedApiTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path RELEASED = Path.of("src/test/resources/released");
+    private static final String INTEGRATIONS = "integrations";
 
     /** The only release with accepted breaks: the next one contradicts it. */
     private static final String FIRST = "fce074c0";
@@ -48,7 +49,7 @@ class ReleasedApiTest {
         try (ApiReader reader = new ApiReader(
                 modules.stream().map(module -> module.resolve("target/classes")).toList())) {
             for (Path module : modules) {
-                CURRENT.put(name(module), reader.read(module.resolve("target/classes")));
+                CURRENT.put(moduleName(module), reader.read(module.resolve("target/classes")));
             }
         }
     }
@@ -120,7 +121,7 @@ class ReleasedApiTest {
         try (ApiReader reader = new ApiReader(jars)) {
             for (int i = 0; i < jars.size(); i++) {
                 Files.writeString(
-                        lists.resolve(name(modules.get(i)) + ".txt"),
+                        lists.resolve(moduleName(modules.get(i)) + ".txt"),
                         reader.read(jars.get(i)).text(),
                         CREATE_NEW);
             }
@@ -128,9 +129,17 @@ class ReleasedApiTest {
     }
 
     private static List<Path> publishedModules(Path build) throws IOException {
-        return list(build, "consensus-.*|cli").stream()
-                .filter(module -> Files.exists(module.resolve("pom.xml")))
-                .toList();
+        List<Path> modules = new ArrayList<>(list(build, "consensus-.*|cli"));
+        if (Files.isDirectory(build.resolve(INTEGRATIONS))) {
+            modules.addAll(list(build.resolve(INTEGRATIONS), ".*"));
+        }
+        modules.removeIf(module -> !Files.exists(module.resolve("pom.xml")));
+        return modules;
+    }
+
+    /** Returns the name under which the lists of the module are stored. */
+    private static String moduleName(Path module) {
+        return module.getParent().endsWith(INTEGRATIONS) ? "consensus-" + name(module) : name(module);
     }
 
     private static List<Path> list(Path directory, String pattern) throws IOException {

@@ -81,11 +81,11 @@ class OptionsPageTest {
     @Test
     void everyClassOfOptionsInTheLibraryIsCompared() throws IOException {
         List<String> names = new ArrayList<>();
-        try (var modules = Files.newDirectoryStream(Page.ROOT, "consensus-*")) {
+        try (var modules = Files.newDirectoryStream(Page.ROOT, "{consensus-*,integrations}")) {
             for (Path module : modules) {
-                try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
-                    files.map(file -> String.valueOf(file.getFileName()))
-                            .filter(name -> name.endsWith("Options.java"))
+                try (Stream<Path> files = Files.walk(module)) {
+                    files.filter(file -> module.relativize(file).toString().matches("(\\w+.)?src.main.java.*Options\\.java"))
+                            .map(file -> String.valueOf(file.getFileName()))
                             .forEach(names::add);
                 }
             }
