@@ -25,7 +25,7 @@ final class AnswerRoom {
     private static final int HEADER_BYTES = 256;
     private static final long TRIAL_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final Map<PeerId, Integer> refusedBytes = new ConcurrentHashMap<>();
 
     /** Apply lane only. */
@@ -48,12 +48,12 @@ final class AnswerRoom {
         }
     }
 
-    AnswerRoom(Replica.Parts parts) {
-        this.parts = parts;
+    AnswerRoom(ReplicaContext context) {
+        this.context = context;
     }
 
     boolean hasRoom(PeerId client, int bytes) {
-        return bytes <= SHORT_BYTES_MAX || parts.transport().hasRoom(client, (long) bytes + HEADER_BYTES);
+        return bytes <= SHORT_BYTES_MAX || context.transport().hasRoom(client, (long) bytes + HEADER_BYTES);
     }
 
     /** Throws {@link Missing} if the next query of this client should not run. Apply lane. */
@@ -62,7 +62,7 @@ final class AnswerRoom {
         if (expected == null || hasRoom(client, expected)) {
             return;
         }
-        long now = parts.host().nanoTime();
+        long now = context.host().nanoTime();
         if (now < trialAtNanos) {
             throw missing(expected);
         }
@@ -86,7 +86,7 @@ final class AnswerRoom {
     }
 
     private Missing missing(int bytes) {
-        MemoryBudget budget = parts.node().budget();
+        MemoryBudget budget = context.node().budget();
         MemoryBudget.Use use = MemoryBudget.Use.CLIENT_OUTPUT;
         return new Missing(budget.usedBytes(use) + bytes > budget.bytesMax(use) / 2);
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final Replication replication;
     private final ReplicatedState machine;
     private final Sessions sessions;
@@ -55,9 +55,9 @@ final class Applier {
     /**
      * @param wake called when the loop lane has something to send
      */
-    Applier(Replica.Parts parts, Replication replication, LocalRequests requests, Sessions sessions, Runnable wake) {
-        ReplicaOptions options = parts.options();
-        this.parts = parts;
+    Applier(ReplicaContext context, Replication replication, LocalRequests requests, Sessions sessions, Runnable wake) {
+        ReplicaOptions options = context.options();
+        this.context = context;
         this.replication = replication;
         this.sessions = sessions;
         proposals = requests.proposals();
@@ -65,7 +65,7 @@ final class Applier {
         own = requests.session();
         remote = requests.remote();
         this.wake = wake;
-        supported = parts.version();
+        supported = context.version();
         machine = replication.state();
         decisions = replication instanceof Replication.SemiActive semiActive
                 ? Optional.of(new Decisions(semiActive.state(), options))
@@ -91,7 +91,7 @@ final class Applier {
         raise(EntryCodec.fromProto(header.getVersion()), index);
         changedAt = header.getChangedAt();
         identity = IdentityCodec.decode(header.getIdentity());
-        parts.identity().learn(identity.groupId());
+        context.identity().learn(identity.groupId());
         sessions.restore(header);
     }
 
@@ -184,14 +184,14 @@ final class Applier {
     private void identify(GroupIdentity logged, long timeMillis, long atIndex) {
         GroupIdentity before = identity;
         identity = new GroupIdentity(before.groupId() != 0 ? before.groupId() : logged.groupId(), logged.historyId());
-        parts.identity().learn(identity.groupId());
+        context.identity().learn(identity.groupId());
         if (identity.historyId() != before.historyId()) {
-            LOG.info("{}: the history {} begins at entry {}", parts.name(), identity, atIndex);
+            LOG.info("{}: the history {} begins at entry {}", context.name(), identity, atIndex);
             sessions.skipIdsOfEarlierHistories(timeMillis);
             try {
                 machine.historyBegan(timeMillis);
             } catch (Exception e) {
-                LOG.warn("{}: the state machine's historyBegan() threw at entry {}", parts.name(), atIndex, e);
+                LOG.warn("{}: the state machine's historyBegan() threw at entry {}", context.name(), atIndex, e);
             }
         }
     }
@@ -204,20 +204,20 @@ final class Applier {
         if (version.library() > before.library()) {
             LOG.info(
                     "{}: the group has version {} of the library from entry {} on",
-                    parts.name(),
+                    context.name(),
                     version.library(),
                     atIndex);
         }
         if (version.application() > before.application()) {
             LOG.info(
                     "{}: the group has version {} of the application from entry {} on",
-                    parts.name(),
+                    context.name(),
                     version.application(),
                     atIndex);
             try {
                 machine.versionRaised(version.application());
             } catch (Exception e) {
-                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", parts.name(), atIndex, e);
+                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), atIndex, e);
             }
         }
     }
@@ -324,7 +324,7 @@ final class Applier {
                 hasRejected = true;
                 LOG.warn(
                         "{}: the state machine threw at entry {}; later exceptions are reported only to callers",
-                        parts.name(),
+                        context.name(),
                         command.index(),
                         e);
             }
@@ -338,7 +338,7 @@ final class Applier {
         try {
             machine.sessionExpired(session, sessions.timeMillis());
         } catch (Exception e) {
-            LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", parts.name(), entry.index(), e);
+            LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", context.name(), entry.index(), e);
         }
     }
 
@@ -394,7 +394,7 @@ final class Applier {
         SnapshotHeader.Builder header = sessions.capture().toBuilder()
                 .setStyle(replication.style())
                 .setChangedAt(execution.isPresent() ? changedAt : 0)
-                .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(parts.options(), version));
+                .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(context.options(), version));
         if (!version.equals(Version.FIRST)) {
             header.setVersion(EntryCodec.toProto(version));
         }

@@ -48,7 +48,7 @@ final class ApplyLane {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long QUICK_NANOS = 500_000;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final ReplicatedState machine;
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
@@ -128,24 +128,24 @@ final class ApplyLane {
     }
 
     ApplyLane(
-            Replica.Parts parts,
+            ReplicaContext context,
             Replication replication,
             LogTail tail,
             LocalRequests requests,
             SnapshotTrigger trigger,
             Events events) {
-        this.parts = parts;
+        this.context = context;
         machine = replication.state();
-        replyMemory = new ReplyMemory(parts.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
+        replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
-        applier = new Applier(parts, replication, requests, sessions, events::wake);
+        applier = new Applier(context, replication, requests, sessions, events::wake);
         this.tail = tail;
         this.requests = requests;
         reads = requests.reads();
         this.trigger = trigger;
-        host = parts.host();
-        callbacks = parts.callbacks();
-        lane = host.lane(parts.name() + "-apply");
+        host = context.host();
+        callbacks = context.callbacks();
+        lane = host.lane(context.name() + "-apply");
         this.events = events;
     }
 
@@ -339,7 +339,7 @@ final class ApplyLane {
                 serveGranted();
                 executeIfDue();
             } catch (IntactSnapshots.DamagedException e) {
-                LOG.warn("{}: fetches a snapshot again: {}", parts.name(), e.getMessage());
+                LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
                 lost.run();
             } catch (Throwable t) {
                 // The state may be half the old one and half the new one.
@@ -389,7 +389,7 @@ final class ApplyLane {
     private void refuseAll() {
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
-        checkpoints.forEach(future -> callbacks.fail(future, Replica.closedFault()));
+        checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
         checkpoints.clear();
     }
 
@@ -524,7 +524,7 @@ final class ApplyLane {
 
     private void refuse(Reads.Read read) {
         reads.leave(read);
-        callbacks.fail(read.future(), Replica.closedFault());
+        callbacks.fail(read.future(), ReplicaContext.closedFault());
     }
 
     private void captureIfDue() {
@@ -540,7 +540,7 @@ final class ApplyLane {
                 LOG.warn(
                         "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
                                 + "needs another one; if this repeats, raise catchUpBytesMax",
-                        parts.name());
+                        context.name());
             }
             capture();
         }
@@ -561,7 +561,7 @@ final class ApplyLane {
             state = machine.snapshot();
         } catch (Throwable t) {
             trigger.failed(host.nanoTime());
-            LOG.warn("{}: capturing the state at {} failed; retrying later", parts.name(), applied.index(), t);
+            LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }

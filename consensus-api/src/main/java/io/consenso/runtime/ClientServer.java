@@ -49,7 +49,7 @@ final class ClientServer implements Transport.Receiver {
     /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final Replica replica;
     private final ReplicaLoop<?> loop;
     private final RemoteSessions sessions;
@@ -63,20 +63,20 @@ final class ClientServer implements Transport.Receiver {
     private final Map<PeerId, Long> pausedAtNanos = new ConcurrentHashMap<>();
 
     ClientServer(
-            Replica.Parts parts,
+            ReplicaContext context,
             Replica replica,
             ReplicaLoop<?> loop,
             RemoteSessions sessions,
             SnapshotServer snapshots) {
-        this.parts = parts;
+        this.context = context;
         this.replica = replica;
         this.loop = loop;
         this.sessions = sessions;
         this.snapshots = snapshots;
-        ReplicaOptions options = parts.options();
-        memory = parts.node().clientMemory().openGroup();
-        calls = new RemoteCalls(parts, sessions, memory);
-        room = new AnswerRoom(parts);
+        ReplicaOptions options = context.options();
+        memory = context.node().clientMemory().openGroup();
+        calls = new RemoteCalls(context, sessions, memory);
+        room = new AnswerRoom(context);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
 
@@ -92,7 +92,7 @@ final class ClientServer implements Transport.Receiver {
         if (tryReceive(client, frame)) {
             return true;
         }
-        long now = parts.host().nanoTime();
+        long now = context.host().nanoTime();
         if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
             return false;
         }
@@ -123,7 +123,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private Optional<Runnable> acquire(PeerId client, long bytes) {
-        return parts.node().clientMemory().tryAcquireForCommands(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
+        return context.node().clientMemory().tryAcquireForCommands(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
     }
 
     @Override
@@ -173,7 +173,7 @@ final class ClientServer implements Transport.Receiver {
      * the group. They execute only what concerns themselves.
      */
     private boolean serves(GroupIdentity client, ClientRequest request) {
-        Optional<GroupIdentity> own = parts.identity().get();
+        Optional<GroupIdentity> own = context.identity().get();
         boolean isLocal = request.hasStatus() || (request.hasCheckpoint() && !request.getCheckpoint());
         return isLocal
                 ? own.filter(client::differsFrom).isEmpty()
@@ -195,7 +195,7 @@ final class ClientServer implements Transport.Receiver {
     private ClientReply.Builder location(List<Long> missing) {
         Progress progress = loop.progress();
         Location.Builder location = Location.newBuilder()
-                .setSelf(parts.self().value())
+                .setSelf(context.self().value())
                 .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
                 .setLeads(progress.role() == Role.LEADER)
                 .setEpoch(progress.epoch())
@@ -203,9 +203,9 @@ final class ClientServer implements Transport.Receiver {
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS
                         && loop.fault().isEmpty()
-                        && parts.identity().get().isPresent());
+                        && context.identity().get().isPresent());
         for (PeerId member : progress.membership().members().keySet()) {
-            parts.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));
+            context.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));
         }
         return ClientReply.newBuilder().setLocation(location);
     }
@@ -241,13 +241,13 @@ final class ClientServer implements Transport.Receiver {
         } else if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
             sessions.askToReopen(from);
             return Optional.empty();
-        } else if (sent.getCommandsCount() > parts.options().batchBytesMax()) {
+        } else if (sent.getCommandsCount() > context.options().batchBytesMax()) {
             throw new MalformedFrameException("a client has sent " + sent.getCommandsCount() + " commands at once");
         }
         List<Bytes> commands =
                 sent.getCommandsList().stream().map(ClientServer::bytes).toList();
         Bytes encoded = CommandBlock.Writer.encode(commands);
-        ReplicaOptions options = parts.options();
+        ReplicaOptions options = context.options();
         if (commands.stream().anyMatch(command -> command.length() > options.commandBytesMax())
                 || (commands.size() > 1 && encoded.length() > options.batchBytesMax())) {
             throw new MalformedFrameException("the commands of a client are too long: " + encoded.length() + " bytes");
@@ -277,7 +277,7 @@ final class ClientServer implements Transport.Receiver {
     }
 
     private CompletableFuture<ClientReply.Builder> administer(PeerId client, ClientRequest request) {
-        if (!parts.transport().mayAdminister(client)) {
+        if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         }
         if (RemoteCalls.isChange(request) && !leads()) {
@@ -341,7 +341,7 @@ final class ClientServer implements Transport.Receiver {
         Status status = replica.status();
         Health health = replica.health();
         MemberReport.Builder report = MemberReport.newBuilder()
-                .setSelf(parts.self().value())
+                .setSelf(context.self().value())
                 .setEngine(status.engine())
                 .setRole(status.role().name())
                 .setEpoch(status.epoch())

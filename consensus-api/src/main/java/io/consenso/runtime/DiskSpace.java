@@ -42,9 +42,9 @@ final class DiskSpace {
     private int handOvers;
     private volatile Optional<String> refusal = Optional.empty();
 
-    DiskSpace(Replica.Parts parts, EngineFactory<?> protocol) {
-        self = parts.self();
-        disk = parts.node().log();
+    DiskSpace(ReplicaContext context, EngineFactory<?> protocol) {
+        self = context.self();
+        disk = context.node().log();
         this.protocol = protocol;
     }
 

@@ -17,7 +17,7 @@ final class Forwarder {
     private static final long ASK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long ASK_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final Proposals proposals;
     private final OwnSession own;
     private final Runnable wake;
@@ -32,22 +32,22 @@ final class Forwarder {
     /** Whether commands that the leader may have received have expired since the last block was sent. */
     private boolean isFloorStale;
 
-    Forwarder(Replica.Parts parts, LocalRequests requests, Runnable wake) {
-        this.parts = parts;
+    Forwarder(ReplicaContext context, LocalRequests requests, Runnable wake) {
+        this.context = context;
         proposals = requests.proposals();
         own = requests.session();
         this.wake = wake;
-        windowBytes = parts.node().budget().bytesMax(MemoryBudget.Use.FORWARDED) / 3;
+        windowBytes = context.node().budget().bytesMax(MemoryBudget.Use.FORWARDED) / 3;
     }
 
     /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
     void forward(Optional<PeerId> leader, SnapshotTransfer.Sender sender) {
-        if (leader.isEmpty() || leader.get().equals(parts.self())) {
+        if (leader.isEmpty() || leader.get().equals(context.self())) {
             return;
         }
         while (proposals.hasUnsent() && proposals.isSentBelow(windowBytes, wake)) {
             Optional<CommandBlock> block = Ordering.takeOwn(
-                    proposals, own, parts.host().nanoTime(), parts.options().batchBytesMax());
+                    proposals, own, context.host().nanoTime(), context.options().batchBytesMax());
             if (block.isEmpty()) {
                 return;
             }
@@ -84,7 +84,7 @@ final class Forwarder {
             askNanos = ASK_NANOS;
         } else if (nowNanos - quietSinceNanos >= askNanos
                 && leader.isPresent()
-                && !leader.get().equals(parts.self())
+                && !leader.get().equals(context.self())
                 && own.id() != 0) {
             quietSinceNanos = nowNanos;
             askNanos = Math.min(ASK_NANOS_MAX, askNanos * 2);

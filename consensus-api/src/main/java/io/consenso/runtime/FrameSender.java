@@ -20,14 +20,14 @@ import java.util.stream.Stream;
  * receiver has another storage when the frame arrives, it ignores the frame.
  */
 final class FrameSender {
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final StoredState stored;
 
     /** A frame whose receiver is determined but whose content is not encoded yet. */
     record Prepared(PeerId to, Bytes prefix, Supplier<Frame> content) {}
 
-    FrameSender(Replica.Parts parts, StoredState stored) {
-        this.parts = parts;
+    FrameSender(ReplicaContext context, StoredState stored) {
+        this.context = context;
         this.stored = stored;
     }
 
@@ -45,7 +45,7 @@ final class FrameSender {
             Envelope.Disks disks =
                     new Envelope.Disks(writeCount, stored.counts().seen(send.to(), addressee), space);
             Bytes prefix = Envelope.prefix(
-                    Envelope.Kind.ENGINE, stored.storageId(), addressee, parts.version(), disks, slowdown);
+                    Envelope.Kind.ENGINE, stored.storageId(), addressee, context.version(), disks, slowdown);
             prepared.add(new Prepared(send.to(), prefix, () -> codec.encode(message)));
         }
         return prepared;
@@ -106,11 +106,11 @@ final class FrameSender {
     }
 
     private Bytes prefix(Envelope.Kind kind, long addressee) {
-        return Envelope.prefix(kind, stored.storageId(), addressee, parts.version());
+        return Envelope.prefix(kind, stored.storageId(), addressee, context.version());
     }
 
     private void send(PeerId to, Bytes prefix, Frame content) {
-        parts.node().addresses().sending(to, parts.host());
-        parts.transport().send(parts.group(), to, Envelope.frame(prefix, content));
+        context.node().addresses().sending(to, context.host());
+        context.transport().send(context.group(), to, Envelope.frame(prefix, content));
     }
 }

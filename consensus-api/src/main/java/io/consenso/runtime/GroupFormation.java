@@ -47,7 +47,7 @@ final class GroupFormation {
     private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
     private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final StoredState stored;
     private final GroupSetup<?> setup;
     private final FrameSender frames;
@@ -101,21 +101,21 @@ final class GroupFormation {
      * @param onReplaced called after a peer's lost storage was replaced, because the promises of that peer are lost
      */
     GroupFormation(
-            Replica.Parts parts,
+            ReplicaContext context,
             GroupSetup<?> setup,
             StoredState stored,
             FrameSender frames,
             Runnable beforeReplaced,
             Consumer<PeerId> onReplaced) {
-        this.parts = parts;
+        this.context = context;
         this.stored = stored;
         this.frames = frames;
         this.setup = setup;
         this.beforeReplaced = beforeReplaced;
         this.onReplaced = onReplaced;
-        addresses = new MemberAddresses(parts);
-        inquiry = new GroupIdInquiry(parts);
-        stored.group().ifPresent(parts.identity()::joined);
+        addresses = new MemberAddresses(context);
+        inquiry = new GroupIdInquiry(context);
+        stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
     }
 
@@ -132,22 +132,22 @@ final class GroupFormation {
 
     private void join(GroupConfig group, boolean exists) {
         stored.join(group, exists);
-        parts.identity().joined(stored.group().orElseThrow());
-        LOG.info("{}: joined the group {}", parts.name(), StoredState.describe(group));
+        context.identity().joined(stored.group().orElseThrow());
+        LOG.info("{}: joined the group {}", context.name(), StoredState.describe(group));
     }
 
     private boolean isConfirmed(Membership founders) {
         boolean byAll = founders.voters().stream()
-                .allMatch(peer -> peer.equals(parts.self())
+                .allMatch(peer -> peer.equals(context.self())
                         || confirmed.contains(peer)
-                        || parts.formWithout().contains(peer));
+                        || context.formWithout().contains(peer));
         // A storage of format 1 has voted in this group, and has kept its promises. The other founders may be gone.
         if (stored.engine().isPresent() && !confirmedByMembers.isEmpty()) {
             return true;
         }
         // If the operator has confirmed the loss, fewer confirmations are sufficient. They must come from members,
         // because a new replica does not have the committed entries.
-        return byAll || (parts.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
+        return byAll || (context.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
     }
 
     /**
@@ -164,12 +164,12 @@ final class GroupFormation {
      * reports their addresses to the node.
      */
     void follow(Membership members) {
-        stored.follow(parts.self(), members);
-        if (stored.isListed() && members.isWitness(parts.self()) != setup.isWitness()) {
+        stored.follow(context.self(), members);
+        if (stored.isListed() && members.isWitness(context.self()) != setup.isWitness()) {
             throw new IllegalStateException(
                     setup.isWitness()
-                            ? parts.self() + " was started as a witness, but the group has added it as a full member"
-                            : parts.self() + " is a witness of this group; start it with witnesses");
+                            ? context.self() + " was started as a witness, but the group has added it as a full member"
+                            : context.self() + " is a witness of this group; start it with witnesses");
         }
         addresses.follow(members);
         withdraw(members.members().keySet());
@@ -183,7 +183,7 @@ final class GroupFormation {
     void invite(PeerId peer) {
         stored.forget(peer);
         invited.put(peer, Envelope.ANY_STORAGE);
-        invitation = parts.host().random().nextLong() | 1;
+        invitation = context.host().random().nextLong() | 1;
         introduceAgain();
     }
 
@@ -247,7 +247,7 @@ final class GroupFormation {
         Set<PeerId> others = new TreeSet<>(invited.keySet());
         others.addAll(unlisted);
         for (PeerId peer : isMember() ? stored.peersWith(others) : founders()) {
-            if (!peer.equals(parts.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
+            if (!peer.equals(context.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
                 missing.add(peer);
             }
         }
@@ -256,7 +256,7 @@ final class GroupFormation {
 
     private boolean hasAnswered(PeerId peer) {
         if (!isMember()) {
-            return (parts.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
+            return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
         }
         return (invited.containsKey(peer) ? answerOf(peer) : stored.storageOf(peer)).isPresent();
     }
@@ -273,7 +273,7 @@ final class GroupFormation {
             LOG.warn(
                     "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
                             + "started, start the others with formWithout",
-                    parts.name(),
+                    context.name(),
                     missing);
         }
     }
@@ -298,7 +298,7 @@ final class GroupFormation {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(isMember())
                 .setMembershipIndex(stored.membershipIndex())
-                .setGroupId(parts.identity().groupId())
+                .setGroupId(context.identity().groupId())
                 .setReplacedStorageId(replacedStorageId)
                 .setInvitation(number)
                 .putAllAddresses(addresses.toSend());
@@ -379,7 +379,7 @@ final class GroupFormation {
                 .setSeenStorageId(seen)
                 .setKnownStorageId(stored.addressOf(from))
                 .setMembershipIndex(stored.membershipIndex());
-        parts.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
+        context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
         frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
     }
@@ -423,7 +423,7 @@ final class GroupFormation {
         }
         boolean isRemoved = stored.isListed() && stored.membershipIndex() > 0 && !stored.isListed(from);
         if (isRemoved && mismatched.add(from)) {
-            LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", parts.name(), from);
+            LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
         }
         return isRemoved || !stored.isListed();
     }
@@ -440,7 +440,7 @@ final class GroupFormation {
                         + StoredState.describe(introduction.getGroup()) + ", but this replica was started with "
                         + setup.engine().name() + " and other voters or settings; all members must have the same");
             }
-            parts.identity().learn(introduction.getGroupId());
+            context.identity().learn(introduction.getGroupId());
             join(introduction.getGroup(), true);
         }
     }
@@ -462,7 +462,7 @@ final class GroupFormation {
         if (introduction.getMember() && !isOther(from, storageId)) {
             confirmedByMembers.add(from);
             if (setup.isWitness() && isMember() && stored.isListed(from)) {
-                parts.identity().learn(introduction.getGroupId());
+                context.identity().learn(introduction.getGroupId());
             }
         }
         joinIfConfirmed();
@@ -481,10 +481,10 @@ final class GroupFormation {
     /** Returns whether the peer belongs to the same group, or wants to join it. */
     private boolean isSameGroup(PeerId from, Introduction introduction) {
         boolean isSame = introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : isMember();
-        long own = parts.identity().groupId();
+        long own = context.identity().groupId();
         isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
         if (!isSame && group().isPresent() && introduction.hasGroup() && mismatched.add(from)) {
-            LOG.warn("{}: {}", parts.name(), mismatch(from, introduction));
+            LOG.warn("{}: {}", context.name(), mismatch(from, introduction));
         }
         return isSame;
     }
@@ -509,9 +509,9 @@ final class GroupFormation {
                     "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "
                             + "If it was started with a wrong directory, restart it with the right one. If the storage "
                             + "is lost, call replaceStorage({}) on the leader, or run consenso replace-disk",
-                    parts.name(),
-                    parts.self(),
-                    parts.self());
+                    context.name(),
+                    context.self(),
+                    context.self());
         }
     }
 
@@ -531,12 +531,12 @@ final class GroupFormation {
         }
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
         if (mismatch.hasIdentity()
-                && parts.identity().get().filter(sender::differsFrom).isPresent()) {
+                && context.identity().get().filter(sender::differsFrom).isPresent()) {
             if (mismatched.add(from)) {
                 LOG.warn(
                         "{}: ignores {}, which has the data of {}, another group or history. To add it, start it with an "
                                 + "empty storage and join",
-                        parts.name(),
+                        context.name(),
                         from,
                         sender);
             }
@@ -548,18 +548,18 @@ final class GroupFormation {
             return;
         }
         // The operator's confirmation counts only in a group that still has its founding members.
-        if (parts.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {
+        if (context.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {
             stored.addReplaced(lostId);
         } else if (!stored.hasReplaced(lostId) && !isMember()) {
             logLostStorage();
             return;
         } else if (!stored.hasReplaced(lostId)
                 && sender.groupId() == 0
-                && parts.identity().groupId() != 0) {
+                && context.identity().groupId() != 0) {
             // The sender lacks the id, so it may be of another group. It refuses this replica in any case.
             return;
         } else if (!stored.hasReplaced(lostId)) {
-            throw new IllegalStateException("peer " + from + " knows another storage of " + parts.self() + ": "
+            throw new IllegalStateException("peer " + from + " knows another storage of " + context.self() + ": "
                     + Long.toHexString(lostId) + " instead of " + Long.toHexString(mismatch.getSeenStorageId())
                     + ". That storage contains promises to the group. Start the replica with its old directory. If "
                     + "that is lost, start it with an empty one and call replaceStorage on the leader");
@@ -583,7 +583,7 @@ final class GroupFormation {
             }
             LOG.warn(
                     "{}: {} has lost its storage and restarted with a new one, as confirmed by its operator",
-                    parts.name(),
+                    context.name(),
                     from);
             confirmed.remove(from);
             confirmedByMembers.remove(from);
@@ -605,7 +605,7 @@ final class GroupFormation {
         if (membershipIndex > Math.max(removedAt, stored.membershipIndex())) {
             removedAt = membershipIndex;
             LOG.info(
-                    "{}: was removed from the group, according to {}; this replica can be stopped", parts.name(), from);
+                    "{}: was removed from the group, according to {}; this replica can be stopped", context.name(), from);
         }
     }
 

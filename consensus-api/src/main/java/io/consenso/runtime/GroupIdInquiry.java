@@ -13,21 +13,21 @@ final class GroupIdInquiry {
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(50).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private long askedAtNanos;
     private long pauseNanos;
 
-    GroupIdInquiry(Replica.Parts parts) {
-        this.parts = parts;
+    GroupIdInquiry(ReplicaContext context) {
+        this.context = context;
     }
 
     /** Returns whether to ask a peer that supports this version now. */
     boolean isDue(Version peer) {
-        if (parts.identity().groupId() != 0
-                || !Format.IDENTITY.isPartOf(parts.version().common(peer))) {
+        if (context.identity().groupId() != 0
+                || !Format.IDENTITY.isPartOf(context.version().common(peer))) {
             return false;
         }
-        long now = parts.host().nanoTime();
+        long now = context.host().nanoTime();
         if (pauseNanos > 0 && now - askedAtNanos < pauseNanos) {
             return false;
         }

@@ -11,11 +11,11 @@ import java.util.Optional;
  * once at the beginning of each history. Loop lane only.
  */
 final class IdentityProposal {
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private boolean isProposed;
 
-    IdentityProposal(Replica.Parts parts) {
-        this.parts = parts;
+    IdentityProposal(ReplicaContext context) {
+        this.context = context;
     }
 
     /**
@@ -25,8 +25,8 @@ final class IdentityProposal {
      */
     boolean isUrgent(GroupIdentity logged) {
         return !isProposed
-                && logged.historyId() != parts.identity().get().orElse(logged).historyId()
-                && Format.IDENTITY.isPartOf(parts.version());
+                && logged.historyId() != context.identity().get().orElse(logged).historyId()
+                && Format.IDENTITY.isPartOf(context.version());
     }
 
     /**
@@ -36,14 +36,14 @@ final class IdentityProposal {
      */
     Optional<GroupIdentity> next(GroupIdentity logged, Version group) {
         if (isProposed
-                || !Format.IDENTITY.isWritten(parts.options(), group)
+                || !Format.IDENTITY.isWritten(context.options(), group)
                 || (logged.groupId() != 0 && !isUrgent(logged))) {
             return Optional.empty();
         }
         isProposed = true;
-        GroupIdentity known = parts.identity().get().orElseThrow();
+        GroupIdentity known = context.identity().get().orElseThrow();
         long groupId =
-                known.groupId() != 0 ? known.groupId() : parts.host().random().nextLong() | 1;
+                known.groupId() != 0 ? known.groupId() : context.host().random().nextLong() | 1;
         return Optional.of(new GroupIdentity(groupId, known.historyId()));
     }
 

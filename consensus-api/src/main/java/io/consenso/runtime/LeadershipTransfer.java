@@ -23,7 +23,7 @@ final class LeadershipTransfer {
     /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final DiskSpace space;
     /** The preferred leaders that have sent a frame since their last turn. */
     private final Set<PeerId> untried = new HashSet<>();
@@ -54,10 +54,10 @@ final class LeadershipTransfer {
         }
     }
 
-    LeadershipTransfer(Replica.Parts parts, DiskSpace space) {
-        this.parts = parts;
+    LeadershipTransfer(ReplicaContext context, DiskSpace space) {
+        this.context = context;
         this.space = space;
-        preferenceAt = parts.host().nanoTime() + PREFERENCE_NANOS;
+        preferenceAt = context.host().nanoTime() + PREFERENCE_NANOS;
     }
 
     /** Adds a request of the application. Any thread. Throws if this replica has stopped. */
@@ -109,9 +109,9 @@ final class LeadershipTransfer {
     /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
     /** Records a frame of a peer. If it is the preferred leader, it gets its turn also in a group that then sleeps. */
     void heard(PeerId peer) {
-        List<PeerId> order = parts.options().preferredLeaders();
+        List<PeerId> order = context.options().preferredLeaders();
         int place = order.indexOf(peer);
-        if (place >= 0 && !order.subList(0, place).contains(parts.self())) {
+        if (place >= 0 && !order.subList(0, place).contains(context.self())) {
             untried.add(peer);
         }
     }
@@ -122,8 +122,8 @@ final class LeadershipTransfer {
     }
 
     private void tryPreferred(Engine<?> engine) {
-        List<PeerId> order = parts.options().preferredLeaders();
-        int better = order.contains(parts.self()) ? order.indexOf(parts.self()) : order.size();
+        List<PeerId> order = context.options().preferredLeaders();
+        int better = order.contains(context.self()) ? order.indexOf(context.self()) : order.size();
         if (better > 0) {
             PeerId preferred = order.get(preferencesTried++ % better);
             untried.remove(preferred);
@@ -148,7 +148,7 @@ final class LeadershipTransfer {
 
     private boolean isDecided(Request request, Progress progress, long nowNanos) {
         if (progress.leader().equals(Optional.of(request.to))) {
-            parts.callbacks().complete(() -> request.future.complete(null));
+            context.callbacks().complete(() -> request.future.complete(null));
             return true;
         }
         boolean isInProgress = progress.successor().equals(Optional.of(request.to))
@@ -157,7 +157,7 @@ final class LeadershipTransfer {
             request.isInProgress = true;
             return false;
         }
-        parts.callbacks()
+        context.callbacks()
                 .fail(request.future, new ConsensusException.NotLeader(reason(request, progress), progress.leader()));
         return true;
     }
@@ -166,13 +166,13 @@ final class LeadershipTransfer {
         if (progress.role() != Role.LEADER) {
             return request.isInProgress
                     ? request.to + " has not won the election"
-                    : "only the leader can hand over, and " + parts.self() + " does not lead";
+                    : "only the leader can hand over, and " + context.self() + " does not lead";
         }
         if (!progress.membership().isVoter(request.to)) {
             return request.to + " is not a voter of this group";
         }
         return progress.successor()
-                .map(other -> parts.self() + " already hands over to " + other)
+                .map(other -> context.self() + " already hands over to " + other)
                 .orElse(
                         request.isInProgress
                                 ? request.to + " has not taken over in time"
@@ -187,7 +187,7 @@ final class LeadershipTransfer {
             open = List.copyOf(requests);
             requests.clear();
         }
-        open.forEach(request -> parts.callbacks().fail(request.future, reason));
+        open.forEach(request -> context.callbacks().fail(request.future, reason));
         resigned.complete(null);
     }
 }

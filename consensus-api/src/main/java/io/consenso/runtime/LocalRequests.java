@@ -67,14 +67,14 @@ final class LocalRequests {
         void run() throws E;
     }
 
-    LocalRequests(Replica.Parts parts, Consumer<Wake> loop) {
-        ReplicaOptions options = parts.options();
-        MemoryBudget budget = parts.node().budget();
-        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, parts.callbacks());
+    LocalRequests(ReplicaContext context, Consumer<Wake> loop) {
+        ReplicaOptions options = context.options();
+        MemoryBudget budget = context.node().budget();
+        proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, context.callbacks());
         session = new OwnSession(
-                parts.host().random().nextLong(), options.sessionTtl().toMillis());
-        reads = new Reads(options.pendingCommandsMax(), budget, parts.callbacks());
-        remote = new RemoteSessions(parts);
+                context.host().random().nextLong(), options.sessionTtl().toMillis());
+        reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
+        remote = new RemoteSessions(context);
         this.loop = loop;
     }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * peer at another address. Loop lane only.
  */
 final class MemberAddresses {
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final AddressBook book;
 
     /** The peers that have sent their addresses since the members last changed. */
@@ -28,9 +28,9 @@ final class MemberAddresses {
     private List<PeerId> unknown = List.of();
     private boolean isStarted;
 
-    MemberAddresses(Replica.Parts parts) {
-        this.parts = parts;
-        book = parts.node().addresses();
+    MemberAddresses(ReplicaContext context) {
+        this.context = context;
+        book = context.node().addresses();
     }
 
     void follow(Membership now) {
@@ -56,7 +56,7 @@ final class MemberAddresses {
     }
 
     private void report(Membership now) {
-        book.follow(parts.group(), now);
+        book.follow(context.group(), now);
         unknown = withoutStored.stream().filter(peer -> !book.knows(peer)).toList();
     }
 
@@ -69,7 +69,7 @@ final class MemberAddresses {
     Map<String, String> toSend() {
         Map<String, String> addresses = new TreeMap<>();
         for (PeerId peer : withoutStored) {
-            parts.transport().addressOf(peer).ifPresent(address -> addresses.put(peer.value(), address));
+            context.transport().addressOf(peer).ifPresent(address -> addresses.put(peer.value(), address));
         }
         return addresses;
     }

@@ -37,7 +37,7 @@ final class MembershipRequests {
     /** New members must fetch the state first, which can take long. */
     private static final long COMPLETION_NANOS_MAX = Duration.ofMinutes(10).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final StoredState stored;
     private final GroupFormation formation;
     private final EngineFactory<?> engine;
@@ -96,13 +96,13 @@ final class MembershipRequests {
     }
 
     MembershipRequests(
-            Replica.Parts parts,
+            ReplicaContext context,
             StoredState stored,
             GroupFormation formation,
             EngineFactory<?> engine,
             VersionAgreement versions,
             Supplier<Version> version) {
-        this.parts = parts;
+        this.context = context;
         this.stored = stored;
         this.formation = formation;
         this.engine = engine;
@@ -184,8 +184,8 @@ final class MembershipRequests {
     private Optional<String> refusalOfOldBuilds(PeerId id, Set<PeerId> peers) {
         Set<PeerId> old = new TreeSet<>(peers);
         old.removeAll(versions.silent(peers));
-        old.removeIf(peer -> peer.equals(parts.self())
-                ? parts.version().includes(LongIds.VERSION)
+        old.removeIf(peer -> peer.equals(context.self())
+                ? context.version().includes(LongIds.VERSION)
                 : versions.refusal(LongIds.VERSION, Set.of(peer)).isEmpty());
         return old.isEmpty()
                 ? Optional.empty()
@@ -195,7 +195,7 @@ final class MembershipRequests {
     private void invite(Request request, Progress progress) {
         request.refusal = request.returning
                 .filter(peer ->
-                        peer.equals(parts.self()) || stored.storageOf(peer).isEmpty())
+                        peer.equals(context.self()) || stored.storageOf(peer).isEmpty())
                 .map(peer -> "the group knows no lost storage of " + peer);
         if (request.refusal.isPresent()) {
             return;
@@ -224,7 +224,7 @@ final class MembershipRequests {
             addresses.put(peer, before.getOrDefault(peer, ""));
             checked.add(peer);
         });
-        return parts.node().addresses().offer(addresses, checked);
+        return context.node().addresses().offer(addresses, checked);
     }
 
     /** Asks new members again whose connection has ended after their answer. They may now run another build. */
@@ -272,7 +272,7 @@ final class MembershipRequests {
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
         unknown.removeIf(
-                peer -> peer.equals(parts.self()) || stored.storageOf(peer).isPresent());
+                peer -> peer.equals(context.self()) || stored.storageOf(peer).isPresent());
         request.returning.filter(peer -> formation.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
@@ -280,7 +280,7 @@ final class MembershipRequests {
     private Membership withStorageIds(Membership requested) {
         return with(requested, (peer, member) -> {
             OptionalLong known =
-                    peer.equals(parts.self()) ? OptionalLong.of(stored.storageId()) : stored.storageOf(peer);
+                    peer.equals(context.self()) ? OptionalLong.of(stored.storageId()) : stored.storageOf(peer);
             return new Member(member.number(), known.orElse(member.storageId()), member.address(), member.isWitness());
         });
     }
@@ -307,7 +307,7 @@ final class MembershipRequests {
         boolean isWanted = leadsTo(members, request.requested);
         if (isWanted && members.change().isEmpty() && members.index() <= progress.commitIndex()) {
             request.withdrawAddresses.run();
-            parts.callbacks().complete(() -> request.future.complete(members));
+            context.callbacks().complete(() -> request.future.complete(members));
             return true;
         }
         request.isBegun |= isWanted;
@@ -318,7 +318,7 @@ final class MembershipRequests {
             request.withdrawAddresses.run();
             formation.withdraw(request.requested.members().keySet());
             request.returning.map(Set::of).ifPresent(formation::withdraw);
-            parts.callbacks().fail(request.future, reason);
+            context.callbacks().fail(request.future, reason);
         });
         return failure.isPresent();
     }
@@ -389,6 +389,6 @@ final class MembershipRequests {
             requests.clear();
         }
         open.forEach(request -> request.withdrawAddresses.run());
-        open.forEach(request -> parts.callbacks().fail(request.future, reason));
+        open.forEach(request -> context.callbacks().fail(request.future, reason));
     }
 }

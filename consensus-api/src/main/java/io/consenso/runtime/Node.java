@@ -15,8 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,17 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private final PeerId self;
-    private final Transport transport;
-    private final AddressBook addresses;
-    private final Storage storage;
-    private final Host host;
-    private final LogLane log;
-    private final MemoryBudget budget;
-    private final ClientMemory clientMemory;
+    private final NodeResources resources;
     private final Closeable shared;
-    private final AtomicLong cachedBytes = new AtomicLong();
-    private final AtomicInteger awakeGroups = new AtomicInteger();
 
     /** The groups in use, with their replica once it has started. Guarded by this, like the fields below. */
     private final Map<String, Optional<Replica>> groups = new LinkedHashMap<>();
@@ -54,23 +43,14 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(
-            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget, Closeable shared) {
-        this.addresses = addresses;
-        self = addresses.self();
-        transport = addresses.transport();
-        this.storage = storage;
-        this.host = host;
-        this.log = log;
-        this.budget = budget;
-        clientMemory = new ClientMemory(budget);
+    private Node(NodeResources resources, Closeable shared) {
+        this.resources = resources;
         this.shared = shared;
     }
 
     /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
-    static Node borrowing(
-            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget, Closeable loan) {
-        Node node = new Node(addresses, storage, host, log, budget, loan);
+    static Node borrowing(NodeResources resources, Closeable loan) {
+        Node node = new Node(resources, loan);
         node.replicasClosed = true;
         return node;
     }
@@ -105,7 +85,7 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            Node node = new Node(new AddressBook(self, transport), opened, host, log, budget, () -> {
+            Node node = new Node(NodeResources.of(new AddressBook(self, transport), opened, host, log, budget), () -> {
                 try (opened) {
                     transport.close();
                     log.close();
@@ -129,17 +109,17 @@ public final class Node implements AutoCloseable {
 
     /** Returns the id of this process. */
     public PeerId self() {
-        return self;
+        return resources.self();
     }
 
     /** Returns the memory budget, which tells its size, its use and its refusals. */
     public MemoryBudget budget() {
-        return budget;
+        return resources.budget();
     }
 
     /** Returns how many remote clients are connected. */
     public int clients() {
-        return transport.clients();
+        return resources.transport().clients();
     }
 
     /**
@@ -147,12 +127,12 @@ public final class Node implements AutoCloseable {
      * replica has dropped.
      */
     public long framesDropped() {
-        return transport.framesDropped();
+        return resources.transport().framesDropped();
     }
 
     /** Returns when the certificate of this process expires, if it has one. */
     public Optional<Instant> certificateExpiry() {
-        return transport.certificateExpiry();
+        return resources.transport().certificateExpiry();
     }
 
     /** Returns a builder for this process's replica of a group. The name of the group is the same on all members. */
@@ -176,7 +156,7 @@ public final class Node implements AutoCloseable {
     public void removeGroup(String group) throws IOException {
         acquire(group);
         try {
-            storage.removeGroup(group);
+            resources.storage().removeGroup(group);
         } finally {
             release(group);
         }
@@ -200,8 +180,8 @@ public final class Node implements AutoCloseable {
         }
         // All groups change their leaders at the same time.
         started.forEach(replica -> replica.ifPresent(Replica::resign));
-        long until = host.nanoTime() + Replica.HAND_OVER_NANOS_MAX;
-        CloseWait wait = new CloseWait(host);
+        long until = resources.host().nanoTime() + ReplicaContext.HAND_OVER_NANOS_MAX;
+        CloseWait wait = new CloseWait(resources.host());
         started.forEach(replica -> replica.ifPresent(open -> open.close(until, wait)));
         synchronized (this) {
             replicasClosed = true;
@@ -234,8 +214,8 @@ public final class Node implements AutoCloseable {
     }
 
     void release(String group) {
-        addresses.forget(group);
-        log.forget(group);
+        resources.addresses().forget(group);
+        resources.log().forget(group);
         synchronized (this) {
             groups.remove(group);
             if (!replicasClosed || !groups.isEmpty()) {
@@ -249,37 +229,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    Transport transport() {
-        return transport;
-    }
-
-    AddressBook addresses() {
-        return addresses;
-    }
-
-    Storage storage() {
-        return storage;
-    }
-
-    Host host() {
-        return host;
-    }
-
-    LogLane log() {
-        return log;
-    }
-
-    ClientMemory clientMemory() {
-        return clientMemory;
-    }
-
-    /** Returns the size of the log entries that all groups keep in memory. */
-    AtomicLong cachedBytes() {
-        return cachedBytes;
-    }
-
-    /** Returns the number of replicas that do not sleep. */
-    AtomicInteger awakeGroups() {
-        return awakeGroups;
+    NodeResources resources() {
+        return resources;
     }
 }

@@ -28,7 +28,7 @@ final class Ordering {
     /** The objects of a waiting block, and the header of its frame. */
     static final int BLOCK_COST_BYTES = 256;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final Proposals proposals;
     private final OwnSession own;
     private final EntryMaker entries;
@@ -68,13 +68,13 @@ final class Ordering {
     private long lastMillis;
     private long nextProposal = 1;
 
-    Ordering(Replica.Parts parts, LocalRequests requests, EntryMaker entries) {
-        this.parts = parts;
+    Ordering(ReplicaContext context, LocalRequests requests, EntryMaker entries) {
+        this.context = context;
         proposals = requests.proposals();
         own = requests.session();
         this.entries = entries;
-        random = parts.host().random();
-        memberMemory = parts.node().budget().open(MemoryBudget.Use.FORWARDED);
+        random = context.host().random();
+        memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
 
     /** Adds commands that another member has forwarded. */
@@ -90,7 +90,7 @@ final class Ordering {
     void addRemote(CommandBlock block, Runnable release) throws MalformedFrameException {
         Optional<CommandBlock> logged = Optional.empty();
         try {
-            if (remoteBytes < parts.options().pendingBytesMax()) {
+            if (remoteBytes < context.options().pendingBytesMax()) {
                 logged = toLog(block, () -> fits(remoteBytes, block));
             }
         } finally {
@@ -105,7 +105,7 @@ final class Ordering {
     /** If no block of the same origin waits, one of any size fits. */
     private boolean fits(long waitingBytes, CommandBlock block) {
         return waitingBytes == 0
-                || waitingBytes + block.size() <= parts.options().pendingBytesMax();
+                || waitingBytes + block.size() <= context.options().pendingBytesMax();
     }
 
     /**
@@ -183,7 +183,7 @@ final class Ordering {
                 ? 0
                 : Math.min(
                         memberBytes + remoteBytes + proposals.unsentBytes(),
-                        (long) room * parts.options().batchBytesMax());
+                        (long) room * context.options().batchBytesMax());
     }
 
     /** Proposes as many entries as may be in progress. */
@@ -212,7 +212,7 @@ final class Ordering {
     }
 
     private long stamp() {
-        lastMillis = Math.max(lastMillis, parts.host().wallMillis());
+        lastMillis = Math.max(lastMillis, context.host().wallMillis());
         return lastMillis;
     }
 
@@ -266,10 +266,10 @@ final class Ordering {
         for (CommandBlock block : first) {
             bytes += addAwaited(block, blocks);
         }
-        int bytesMax = parts.options().batchBytesMax();
+        int bytesMax = context.options().batchBytesMax();
         if (bytes < bytesMax && proposals.hasUnsent()) {
             Optional<CommandBlock> mine =
-                    takeOwn(proposals, own, parts.host().nanoTime(), forwarded.isEmpty() ? bytesMax : bytesMax / 2);
+                    takeOwn(proposals, own, context.host().nanoTime(), forwarded.isEmpty() ? bytesMax : bytesMax / 2);
             if (mine.isPresent()) {
                 blocks.add(mine.get());
                 bytes += mine.get().size();

@@ -8,6 +8,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**

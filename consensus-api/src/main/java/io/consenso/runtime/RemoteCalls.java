@@ -29,7 +29,7 @@ final class RemoteCalls {
     /** The decoded request, its futures and their callbacks. */
     private static final int CALL_COST_BYTES = 768;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final RemoteSessions sessions;
     private final MemoryBudget.Account memory;
     private final Map<Id, Call> calls = new ConcurrentHashMap<>();
@@ -49,11 +49,11 @@ final class RemoteCalls {
      */
     private record Call(CompletableFuture<Boolean> ended, CompletableFuture<ClientReply> reply) {}
 
-    RemoteCalls(Replica.Parts parts, RemoteSessions sessions, MemoryBudget.Account memory) {
-        this.parts = parts;
+    RemoteCalls(ReplicaContext context, RemoteSessions sessions, MemoryBudget.Account memory) {
+        this.context = context;
         this.sessions = sessions;
         this.memory = memory;
-        ReplicaOptions options = parts.options();
+        ReplicaOptions options = context.options();
         queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
         adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
     }
@@ -96,7 +96,7 @@ final class RemoteCalls {
                 sessions.send(client, earlier.reply().join().toBuilder());
             }
         } else if (admit(id, call, request, frameBytes)) {
-            boolean isKept = isChange(request) && parts.transport().mayAdminister(client);
+            boolean isKept = isChange(request) && context.transport().mayAdminister(client);
             var unused = execute.get().thenAccept(reply -> finish(id, call, reply.setId(id.number()), isKept));
         }
     }
@@ -108,9 +108,9 @@ final class RemoteCalls {
         }
         long chunkBytes = Math.min(
                 Math.max(0, request.getReadSnapshot().getBytesMax()),
-                parts.options().snapshotChunkBytes());
+                context.options().snapshotChunkBytes());
         long bytes = (long) frameBytes + request.getSerializedSize() + chunkBytes + CALL_COST_BYTES;
-        Optional<Runnable> release = parts.node().clientMemory().tryAcquireForCall(id.client(), memory, bytes);
+        Optional<Runnable> release = context.node().clientMemory().tryAcquireForCall(id.client(), memory, bytes);
         if (release.isEmpty()) {
             limit.release(frameBytes);
             return refuse(id, request, request.hasQuery() && !isClosed);

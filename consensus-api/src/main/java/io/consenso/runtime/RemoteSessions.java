@@ -28,7 +28,7 @@ final class RemoteSessions {
     private static final int RESULT_OVERHEAD_BYTES = 16;
     private static final int REPLY_OVERHEAD_BYTES = 128;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
 
     /** By the encoded request. The hash code of a message would load its descriptors, which delays each start. */
     private final Map<ByteString, Opening> opening = new ConcurrentHashMap<>();
@@ -60,8 +60,8 @@ final class RemoteSessions {
         }
     }
 
-    RemoteSessions(Replica.Parts parts) {
-        this.parts = parts;
+    RemoteSessions(ReplicaContext context) {
+        this.context = context;
     }
 
     /** Answers the request when the log has opened or closed this session. A client has one session at a time. */
@@ -87,8 +87,8 @@ final class RemoteSessions {
             owners.put(session, new Owner(waiting.client(), request.getNonceHigh()));
             OpenedSession.Builder opened = OpenedSession.newBuilder()
                     .setSession(session)
-                    .setCommandBytesMax(parts.options().commandBytesMax())
-                    .setBatchBytesMax(parts.options().batchBytesMax());
+                    .setCommandBytesMax(context.options().commandBytesMax())
+                    .setBatchBytesMax(context.options().batchBytesMax());
             send(
                     waiting.client(),
                     ClientReply.newBuilder().setId(waiting.requestId()).setOpened(opened));
@@ -153,12 +153,12 @@ final class RemoteSessions {
             for (; to < replies.size(); to++) {
                 Bytes reply = replies.get(to).bytes();
                 long more = (fitsFrame(reply) ? reply.length() : 0L) + RESULT_OVERHEAD_BYTES;
-                if (to > from && bytes + more > parts.options().batchBytesMax()) {
+                if (to > from && bytes + more > context.options().batchBytesMax()) {
                     break;
                 }
                 bytes += more;
             }
-            if (!parts.transport().hasRoom(client, bytes + REPLY_OVERHEAD_BYTES)) {
+            if (!context.transport().hasRoom(client, bytes + REPLY_OVERHEAD_BYTES)) {
                 return;
             }
             replies.subList(from, to).forEach(reply -> results.addResults(result(reply)));
@@ -176,7 +176,7 @@ final class RemoteSessions {
     }
 
     boolean fitsFrame(Bytes value) {
-        return value.length() <= parts.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
+        return value.length() <= context.transport().frameBytesMax() - REPLY_OVERHEAD_BYTES;
     }
 
     /** Tells the clients when this replica stops accepting commands. A leader still sends results. Loop lane. */
@@ -214,10 +214,10 @@ final class RemoteSessions {
     }
 
     void send(PeerId client, ClientReply.Builder reply) {
-        parts.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
-        parts.transport()
+        context.identity().get().map(IdentityCodec::encode).ifPresent(reply::setIdentity);
+        context.transport()
                 .send(
-                        Transport.TO_CLIENT + parts.group(),
+                        Transport.TO_CLIENT + context.group(),
                         client,
                         Frame.of(Bytes.wrap(reply.build().toByteArray())));
     }

@@ -60,7 +60,7 @@ final class Repair<M> extends IdleEngine<M> {
      * @param wake runs the loop
      */
     record Parts(
-            Replica.Parts replica,
+            ReplicaContext replica,
             EngineFactory<?> protocol,
             StoredDamage damage,
             ReplicaLog log,

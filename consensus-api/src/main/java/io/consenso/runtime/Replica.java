@@ -65,10 +65,8 @@ public final class Replica implements AutoCloseable {
     /** A write or a call of the state machine hangs if it takes longer. */
     private static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** A leader that stops waits at most this long until another replica leads. */
-    static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
-
-    private final Parts parts;
+    private final Node node;
+    private final ReplicaContext context;
     private final String engine;
     private final boolean isWitness;
     private final ReplicaLog log;
@@ -79,94 +77,62 @@ public final class Replica implements AutoCloseable {
     private final Optional<ClientServer> clients;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /**
-     * What all parts of a replica share.
-     *
-     * @param version the version that this replica supports
-     */
-    record Parts(
-            Node node,
-            String group,
-            ReplicaHost host,
-            ReplicaOptions options,
-            Version version,
-            Set<PeerId> formWithout,
-            boolean replaceLostStorage,
-            Callbacks callbacks,
-            KnownIdentity identity) {
-        PeerId self() {
-            return node.self();
-        }
-
-        Transport transport() {
-            return node.transport();
-        }
-
-        Storage storage() {
-            return node.storage();
-        }
-
-        /** Returns the name of the replica in log lines. */
-        String name() {
-            return group + "/" + self();
-        }
-    }
-
-    private Replica(Parts parts, GroupSetup<?> setup) throws IOException {
-        this.parts = parts;
+    private Replica(Node node, ReplicaContext context, GroupSetup<?> setup) throws IOException {
+        this.node = node;
+        this.context = context;
         engine = setup.engine().name();
         isWitness = setup.isWitness();
         LOG.info(
                 "{}: {}",
-                parts.name(),
+                context.name(),
                 setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
-        ReplicaOptions options = parts.options();
-        new FrameLimit(parts.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());
-        Log stored = parts.storage().log(parts.group());
-        StoredState state = new StoredState(stored.hardState(), parts.storage().storageId(), engine);
+        ReplicaOptions options = context.options();
+        new FrameLimit(context.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());
+        Log stored = context.storage().log(context.group());
+        StoredState state = new StoredState(stored.hardState(), context.storage().storageId(), engine);
         state.group().ifPresent(setup::requireFits);
         state.requireCommands(isWitness);
-        parts.identity().learn(state.groupId());
-        VersionAgreement.requireSupported(state.version(), parts.version());
-        state.continuations().forEach(made -> LOG.info("{}: the group was {}", parts.name(), ForeignText.line(made)));
+        context.identity().learn(state.groupId());
+        VersionAgreement.requireSupported(state.version(), context.version());
+        state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         LogTail tail = new LogTail(
                 stored,
                 options.cacheBytes(),
                 options.unsyncedBytesMax(),
-                parts.node().cachedBytes());
-        requests = new LocalRequests(parts, this::wake);
+                context.node().cachedBytes());
+        requests = new LocalRequests(context, this::wake);
         SnapshotTrigger trigger = new SnapshotTrigger(
-                options, parts.self(), setup.founders(), parts.host().nanoTime());
-        apply = new ApplyLane(parts, setup.replication(), tail, requests, trigger, new FromApply());
-        IntactSnapshots store = new IntactSnapshots(parts.storage(), parts.group());
+                options, context.self(), setup.founders(), context.host().nanoTime());
+        apply = new ApplyLane(context, setup.replication(), tail, requests, trigger, new FromApply());
+        IntactSnapshots store = new IntactSnapshots(context.storage(), context.group());
         // Only a member can be repaired. For others, the store says what is wrong.
         Optional<SnapshotStore.Stored> newest = state.isMember()
                 ? store.latest()
-                : parts.storage().snapshots(parts.group()).latest();
+                : context.storage().snapshots(context.group()).latest();
         Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
         state.requireRestored(ofSnapshot, setup.founders());
-        state.requireFormerVoters(parts, ofSnapshot, setup.founders());
+        state.requireFormerVoters(context, ofSnapshot, setup.founders());
         try {
             newest = restoreUnlessDamaged(store, newest);
             if (newest.isPresent()) {
-                state.beginHistoryIfRestored(parts, newest.get().meta().index());
+                state.beginHistoryIfRestored(context, newest.get().meta().index());
             }
-            FrameSender frames = new FrameSender(parts, state);
-            snapshots = Snapshots.of(parts, isWitness, store, frames, new FromSnapshots());
-            log = new ReplicaLog(parts, state, tail);
+            FrameSender frames = new FrameSender(context, state);
+            snapshots = Snapshots.of(context, isWitness, store, frames, new FromSnapshots());
+            log = new ReplicaLog(context, state, tail);
             loop = new ReplicaLoop<>(
-                    parts, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
+                    context, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
             // The restored sessions draw from the budget.
             apply.close();
             throw t;
         }
-        parts.host().started(loop::halt);
-        parts.transport().subscribe(parts.group(), loop);
+        context.host().started(loop::halt);
+        context.transport().subscribe(context.group(), loop);
         clients = options.servesClients()
-                ? Optional.of(new ClientServer(parts, this, loop, requests.remote(), snapshots.server()))
+                ? Optional.of(new ClientServer(context, this, loop, requests.remote(), snapshots.server()))
                 : Optional.empty();
-        clients.ifPresent(server -> parts.transport().subscribe(Transport.FROM_CLIENT + parts.group(), server));
+        clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
         loop.wake();
     }
 
@@ -209,9 +175,9 @@ public final class Replica implements AutoCloseable {
             future.completeExceptionally(witnessRefusal());
             return future;
         }
-        if (command.length() > parts.options().commandBytesMax()) {
+        if (command.length() > context.options().commandBytesMax()) {
             future.completeExceptionally(new ConsensusException.TooLarge("a command of " + command.length()
-                    + " bytes, at most " + parts.options().commandBytesMax() + " are accepted"));
+                    + " bytes, at most " + context.options().commandBytesMax() + " are accepted"));
             return future;
         }
         try {
@@ -227,7 +193,7 @@ public final class Replica implements AutoCloseable {
 
     private ConsensusException witnessRefusal() {
         return new ConsensusException.NotLeader(
-                parts.self() + " is a witness, which stores no commands; use another replica",
+                context.self() + " is a witness, which stores no commands; use another replica",
                 loop.progress().leader());
     }
 
@@ -264,10 +230,10 @@ public final class Replica implements AutoCloseable {
         }
         if (mode.history().isPresent()) {
             ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
-            return parts.identity().query(mode.history().get(), query, bytes -> query(bytes, atIndex, remoteCheck));
+            return context.identity().query(mode.history().get(), query, bytes -> query(bytes, atIndex, remoteCheck));
         }
-        long now = parts.host().nanoTime();
-        Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline(now));
+        long now = context.host().nanoTime();
+        Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
         try {
             OptionalLong index = requests.reads().knownIndex(mode, now);
             if (index.isPresent()) {
@@ -301,7 +267,7 @@ public final class Replica implements AutoCloseable {
      */
     public CompletableFuture<SnapshotMeta> checkpoint() {
         CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
-        parts.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
         apply.checkpoint(future);
         return future;
     }
@@ -437,7 +403,7 @@ public final class Replica implements AutoCloseable {
      * its own.
      */
     public Node node() {
-        return parts.node();
+        return node;
     }
 
     /** Returns how many sessions the group has, as far as this replica has applied the log. */
@@ -447,7 +413,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the ids of the group and of its history, or empty while this replica waits to form or join the group. */
     public Optional<GroupIdentity> identity() {
-        return parts.identity().get();
+        return context.identity().get();
     }
 
     /** Returns a position that includes all commands that this replica has applied, for {@link ReadMode#atLeast}. */
@@ -470,13 +436,13 @@ public final class Replica implements AutoCloseable {
     public Optional<String> damage() {
         return closed.get()
                 ? Optional.empty()
-                : loop.repair().or(() -> parts.storage().damage(parts.group()).map(Storage.Damage::cause));
+                : loop.repair().or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
     }
 
     private Optional<String> problem() {
         Optional<String> repair = loop.repair();
-        long longAgo = parts.host().nanoTime() - HANGING_NANOS;
-        if (parts.node().log().isWritingSince(longAgo)) {
+        long longAgo = context.host().nanoTime() - HANGING_NANOS;
+        if (context.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
         } else if (apply.isBusySince(longAgo)) {
             return Optional.of("the state machine or a callback hangs");
@@ -486,7 +452,7 @@ public final class Replica implements AutoCloseable {
             return Optional.of("not a member of the group");
         } else if (loop.progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
-        } else if (parts.node().log().isFull()) {
+        } else if (context.node().log().isFull()) {
             return Optional.of("the disk is nearly full");
         }
         return loop.progress().fetch().map(fetch -> "fetches a snapshot from " + fetch.from());
@@ -503,24 +469,24 @@ public final class Replica implements AutoCloseable {
      */
     @Override
     public void close() {
-        close(parts.host().nanoTime() + HAND_OVER_NANOS_MAX, new CloseWait(parts.host()));
+        close(context.host().nanoTime() + ReplicaContext.HAND_OVER_NANOS_MAX, new CloseWait(context.host()));
     }
 
     void close(long handOverUntilNanos, CloseWait wait) {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        long left = Math.max(0, handOverUntilNanos - parts.host().nanoTime());
-        parts.host().await(loop.resign(), left);
-        parts.transport().unsubscribe(Transport.FROM_CLIENT + parts.group());
+        long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
+        context.host().await(loop.resign(), left);
+        context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
         loop.close();
         apply.close();
         snapshots.close();
         clients.ifPresent(ClientServer::close);
-        parts.node().log().awaitWritten();
-        parts.callbacks().close(wait);
-        parts.host().closed();
-        parts.node().release(parts.group());
+        context.node().log().awaitWritten();
+        context.callbacks().close(wait);
+        context.host().closed();
+        node.release(context.group());
     }
 
     /** Starts to hand leadership over. {@link #close()} then waits for the result. */
@@ -533,10 +499,6 @@ public final class Replica implements AutoCloseable {
         loop.demand().storageAsks();
     }
 
-    static ConsensusException.Halted closedFault() {
-        return new ConsensusException.Halted("this replica has stopped");
-    }
-
     private void wake(LocalRequests.Wake wake) {
         switch (wake) {
             case NOW -> loop.wake();
@@ -546,14 +508,10 @@ public final class Replica implements AutoCloseable {
     }
 
     private long deadline() {
-        return deadline(parts.host().nanoTime());
+        return context.deadline(context.host().nanoTime());
     }
 
-    private long deadline(long nowNanos) {
-        return nowNanos + parts.options().requestTimeout().toNanos();
-    }
-
-    /** Connects the snapshots with the other parts. */
+    /** Connects the snapshots with the other context. */
     private final class FromSnapshots implements Snapshots.Events {
         @Override
         public Progress progress() {
@@ -572,7 +530,7 @@ public final class Replica implements AutoCloseable {
                     snapshot,
                     meta -> {
                         loop.snapshotInstalled(meta);
-                        parts.callbacks().tell(listener -> listener.onSnapshot(meta, true));
+                        context.callbacks().tell(listener -> listener.onSnapshot(meta, true));
                     },
                     loop::snapshotLost);
         }
@@ -583,7 +541,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Connects the state machine with the other parts. */
+    /** Connects the state machine with the other context. */
     private final class FromApply implements ApplyLane.Events {
         @Override
         public void wake() {
@@ -608,7 +566,7 @@ public final class Replica implements AutoCloseable {
                             checkpoints,
                             written -> {
                                 loop.snapshotTaken(written, kept);
-                                parts.callbacks().tell(listener -> listener.onSnapshot(written, false));
+                                context.callbacks().tell(listener -> listener.onSnapshot(written, false));
                             },
                             apply::captureFinished);
         }
@@ -658,7 +616,7 @@ public final class Replica implements AutoCloseable {
         Builder(Node node, String group) {
             owner = node;
             this.group = group;
-            voters = node.addresses().configuredPeers();
+            voters = node.resources().addresses().configuredPeers();
             hasDefaultVoters = true;
         }
 
@@ -821,13 +779,13 @@ public final class Replica implements AutoCloseable {
             node.acquire(group);
             Replica replica;
             try {
-                node.storage()
+                node.resources().storage()
                         .reuseGroup(
                                 group,
                                 () -> StoredState.emptyWithId(
-                                        node.host().random().nextLong() | 1));
+                                        node.resources().host().random().nextLong() | 1));
                 Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
-                replica = new Replica(parts(node), new GroupSetup<>(founders, protocol, replication));
+                replica = new Replica(node, context(node), new GroupSetup<>(founders, protocol, replication));
             } catch (Throwable t) {
                 node.release(group);
                 throw t;
@@ -840,7 +798,7 @@ public final class Replica implements AutoCloseable {
             if (!hasDefaultVoters) {
                 return voters;
             }
-            Storage storage = node.storage();
+            Storage storage = node.resources().storage();
             Optional<Membership> stored =
                     new StoredState(storage.log(group).hardState(), storage.storageId(), protocol.name()).founders();
             return stored.isPresent() ? stored.get().voters() : voters;
@@ -862,14 +820,14 @@ public final class Replica implements AutoCloseable {
             return membership;
         }
 
-        private Parts parts(Node node) {
-            ReplicaHost host = new ReplicaHost(node.host());
+        private ReplicaContext context(Node node) {
+            ReplicaHost host = new ReplicaHost(node.resources().host());
             Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
             Version version = witnesses.contains(node.self())
                     ? VersionAgreement.supportedByWitness(options)
                     : VersionAgreement.supported(options);
-            return new Parts(
-                    node,
+            return new ReplicaContext(
+                    node.resources(),
                     group,
                     host,
                     options,

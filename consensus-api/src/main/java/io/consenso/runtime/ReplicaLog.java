@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Only for the lane of the loop, except {@link #tail} and {@link #latency}.
  */
 final class ReplicaLog {
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final StoredState stored;
     private final LogTail tail;
     private int writesInFlight;
@@ -23,8 +23,8 @@ final class ReplicaLog {
     private long writeCount;
     private long durableCount;
 
-    ReplicaLog(Replica.Parts parts, StoredState stored, LogTail tail) {
-        this.parts = parts;
+    ReplicaLog(ReplicaContext context, StoredState stored, LogTail tail) {
+        this.context = context;
         this.stored = stored;
         this.tail = tail;
         writeCount = stored.counts().own(tail.lastIndex());
@@ -42,7 +42,7 @@ final class ReplicaLog {
 
     /** Returns statistics of synced writes. */
     Status.Latency latency() {
-        return parts.node().log().latency();
+        return context.node().log().latency();
     }
 
     /** Makes the changes of the engine visible and returns them. Pass them to {@link #write}. */
@@ -80,10 +80,10 @@ final class ReplicaLog {
     void requireComplete(PeerId peer, long seenCount) {
         if (seenCount > writeCount) {
             // If this write fails, the peer reports the loss again after the restart.
-            write(stored.withNewId(parts.host().random().nextLong() | 1), false, failure -> {}, () -> {});
-            throw new IllegalStateException("the storage of " + parts.self() + " lacks writes that it has confirmed to "
+            write(stored.withNewId(context.host().random().nextLong() | 1), false, failure -> {}, () -> {});
+            throw new IllegalStateException("the storage of " + context.self() + " lacks writes that it has confirmed to "
                     + peer + "; it is probably an old copy. Start the replica again, then call replaceStorage("
-                    + parts.self() + ") on the leader");
+                    + context.self() + ") on the leader");
         }
     }
 
@@ -99,16 +99,16 @@ final class ReplicaLog {
      */
     void write(Log.Batch change, boolean isParallel, Consumer<Throwable> onFailure, Runnable onDurable) {
         if (writesInFlight++ == 0) {
-            diskMovedAtNanos = parts.host().nanoTime();
+            diskMovedAtNanos = context.host().nanoTime();
         }
-        parts.node().log().write(parts.group(), change, isParallel, onDurable, onFailure);
+        context.node().log().write(context.group(), change, isParallel, onDurable, onFailure);
     }
 
     /** Records that the batch of the engine and all earlier ones are on disk. */
     void persisted(long batch, long count) {
         durableCount = count;
         writesInFlight--;
-        diskMovedAtNanos = parts.host().nanoTime();
+        diskMovedAtNanos = context.host().nanoTime();
         tail.persisted(batch);
     }
 

@@ -53,7 +53,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
     private static final long CHANGE_CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final GroupSetup<M> setup;
     private final EngineFactory.Codec<M> codec;
     private final Host.Lane lane;
@@ -115,7 +115,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      * @throws IOException if the storage has damage that cannot be repaired
      */
     ReplicaLoop(
-            Replica.Parts parts,
+            ReplicaContext context,
             GroupSetup<M> setup,
             ReplicaLog log,
             LocalRequests requests,
@@ -124,7 +124,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             Snapshots snapshots,
             Optional<SnapshotMeta> restored)
             throws IOException {
-        this.parts = parts;
+        this.context = context;
         this.setup = setup;
         this.log = log;
         this.requests = requests;
@@ -134,11 +134,11 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         this.restored = restored;
         codec = setup.engine().codec();
         notices = new CommitNotices<>(setup.engine(), frames);
-        lane = parts.host().lightLane(parts.name() + "-loop");
-        MemoryBudget budget = parts.node().budget();
+        lane = context.host().lightLane(context.name() + "-loop");
+        MemoryBudget budget = context.node().budget();
         inbox = new Inbox(budget);
         memory = new LogMemory(budget, log.tail(), this::wakeApart);
-        readAhead = new ReadAhead(log.tail(), parts.host().lane(parts.name() + "-read"), budget, this::wakeApart);
+        readAhead = new ReadAhead(log.tail(), context.host().lane(context.name() + "-read"), budget, this::wakeApart);
         founders = log.stored().founders();
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
@@ -146,29 +146,29 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 setup.isWitness() ? Role.WITNESS : members.isPresent() ? Role.FOLLOWER : Role.LEARNER,
                 0,
                 restored.map(SnapshotMeta::index).orElse(0L),
-                members.orElse(Membership.of(List.of(parts.self()))));
+                members.orElse(Membership.of(List.of(context.self()))));
         engine = new IdleEngine<>(progress);
-        ordering = new Ordering(parts, requests, setup.replication().newEntryMaker(this::execute));
-        forwarder = new Forwarder(parts, requests, this::wakeApart);
-        demand = new SnapshotDemand(parts.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
-        supplier = new SnapshotSupplier(parts, setup, frames, apply, demand);
-        damage = new StoredDamage(parts, setup, log, snapshots.store());
-        space = new DiskSpace(parts, setup.engine());
-        transfer = new LeadershipTransfer(parts, space);
-        formation = new GroupFormation(parts, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
+        ordering = new Ordering(context, requests, setup.replication().newEntryMaker(this::execute));
+        forwarder = new Forwarder(context, requests, this::wakeApart);
+        demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
+        supplier = new SnapshotSupplier(context, setup, frames, apply, demand);
+        damage = new StoredDamage(context, setup, log, snapshots.store());
+        space = new DiskSpace(context, setup.engine());
+        transfer = new LeadershipTransfer(context, space);
+        formation = new GroupFormation(context, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
         members.ifPresent(formation::follow);
-        versions = new VersionAgreement(parts.self(), parts.version());
-        identity = new IdentityProposal(parts);
-        changes = new MembershipRequests(parts, log.stored(), formation, setup.engine(), versions, apply::version);
+        versions = new VersionAgreement(context.self(), context.version());
+        identity = new IdentityProposal(context);
+        changes = new MembershipRequests(context, log.stored(), formation, setup.engine(), versions, apply::version);
         long timeout = setup.engine().electionTimeout().toNanos();
         lag = new DiskLag(log, timeout);
-        stops = new StopNotices(parts.self(), frames, timeout);
+        stops = new StopNotices(context.self(), frames, timeout);
         boolean mayPause = setup.engine().mayPause();
-        int groupsAtFullSpeed = mayPause ? parts.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
-        long sleepAfter = mayPause ? parts.options().sleepAfter().toNanos() : Long.MAX_VALUE;
-        long now = parts.host().nanoTime();
-        clock = new EngineClock(parts.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
-        sleep = new Sleep(parts.self(), frames, clock, sleepAfter, timeout, now);
+        int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
+        long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
+        long now = context.host().nanoTime();
+        clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
+        sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
         beginAtStart();
         clock.start(now);
     }
@@ -187,7 +187,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void beginRepair(StoredDamage.Peers peers) {
         Repair.Parts tools =
-                new Repair.Parts(parts, setup.engine(), damage, log, apply, demand, frames, this::wakeApart);
+                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, this::wakeApart);
         Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
@@ -196,7 +196,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
     private void endRepair() {
         if (repair != null && repair.isFinished()) {
-            LOG.warn("{}: has repaired its data", parts.name());
+            LOG.warn("{}: has repaired its data", context.name());
             restored = repair.snapshot();
             handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
             apply.resume();
@@ -225,14 +225,14 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             founders = log.stored().founders();
             engine = setup.engine()
                     .create(new EngineFactory.Boot(
-                            parts.self(),
+                            context.self(),
                             log.stored()::isSelf,
                             founders.orElseThrow(),
                             restored,
                             log.stored().engine(),
                             readAhead,
-                            parts.host().random(),
-                            clock.time(parts.host().nanoTime())));
+                            context.host().random(),
+                            clock.time(context.host().nanoTime())));
         }
     }
 
@@ -330,7 +330,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
-        parts.node().addresses().received(from);
+        context.node().addresses().received(from);
         if (inbox.addFrame(frame, () -> receive(from, frame))) {
             wake();
         } else if (!stopped) {
@@ -371,7 +371,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (framesDropped.incrementAndGet() == 1) {
             LOG.warn(
                     "{}: dropped an invalid frame from {}; further ones are only counted: {}",
-                    parts.name(),
+                    context.name(),
                     from,
                     ForeignText.reason(reason));
         }
@@ -400,7 +400,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         space.disconnected(peer);
         // The transport also reports the nodes of other groups.
         if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
-            long now = parts.host().nanoTime();
+            long now = context.host().nanoTime();
             sleep.onDisconnect(peer, progress, now);
             clock.disconnected(peer, now);
         }
@@ -451,7 +451,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
      */
     private void writeFailed(Throwable cause) {
         if (cause instanceof IOException) {
-            lane.after(Replica.HAND_OVER_NANOS_MAX, () -> halt(cause));
+            lane.after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
             var unused = resign().thenRun(() -> halt(cause));
         } else {
             halt(cause);
@@ -463,10 +463,10 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (ended || cause == null) {
             return;
         }
-        end(new ConsensusException.Halted("replica " + parts.name() + " halted: " + cause, cause));
+        end(new ConsensusException.Halted("replica " + context.name() + " halted: " + cause, cause));
         apply.halt();
-        parts.callbacks().tell(listener -> listener.onHalted(cause));
-        LOG.error("{}: halted", parts.name(), cause);
+        context.callbacks().tell(listener -> listener.onHalted(cause));
+        LOG.error("{}: halted", context.name(), cause);
         tellPeers();
     }
 
@@ -474,7 +474,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     void close() {
         lane.execute(() -> {
             if (!ended) {
-                end(Replica.closedFault());
+                end(ReplicaContext.closedFault());
                 tellPeers();
             }
         });
@@ -485,12 +485,12 @@ final class ReplicaLoop<M> implements Transport.Receiver {
     private void end(ConsensusException.Halted reason) {
         stopped = true;
         ended = true;
-        parts.transport().unsubscribe(parts.group());
+        context.transport().unsubscribe(context.group());
         inbox.close();
         ordering.clear();
         memory.close();
         readAhead.stop();
-        clock.stop(parts.host().nanoTime());
+        clock.stop(context.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
         announce(progress, progress());
@@ -527,7 +527,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             endRepair();
             takeInputs();
             readAhead.beginRun();
-            long now = parts.host().nanoTime();
+            long now = context.host().nanoTime();
             engine.tick(clock.time(now));
             inbox.runTaken();
             lag.report(engine, now);
@@ -568,7 +568,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             return;
         }
         long longAgo = now - setup.engine().electionTimeout().toNanos();
-        if (memory.mustProbe(parts.node().log().isWritingSince(longAgo))) {
+        if (memory.mustProbe(context.node().log().isWritingSince(longAgo))) {
             ordering.propose(
                     engine, EntryCodec.encode(setup.replication().style(), apply.version(), Optional.empty(), 0));
         }
@@ -588,7 +588,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
-                long time = parts.host().wallMillis();
+                long time = context.host().wallMillis();
                 ordering.propose(engine, EntryCodec.encode(setup.replication().style(), version, logged, time));
             }
         }
@@ -616,7 +616,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Polls the engine and processes the result now. */
     private void flush() {
-        process(engine.poll(), parts.host().nanoTime());
+        process(engine.poll(), context.host().nanoTime());
     }
 
     private void process(Ready<M> polled, long now) {
@@ -629,7 +629,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 : frames.acrossChange(polled, () -> formation.follow(members));
         log.stored().follow(ready.progress().role());
         log.stored().raise(apply.version());
-        log.stored().identify(parts.identity().groupId());
+        log.stored().identify(context.identity().groupId());
         Log.Batch change = log.append(ready);
         if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
             // The frames that wake the followers must report the speed.
@@ -731,18 +731,18 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         for (long refused : progress.readsRefused()) {
             requests.reads().refused(refused, now);
         }
-        snapshots.transfer().want(parts.node().log().isFull() ? Optional.empty() : progress.fetch());
+        snapshots.transfer().want(context.node().log().isFull() ? Optional.empty() : progress.fetch());
     }
 
     private void announce(Progress before, Progress after) {
         if (before.role() != after.role() || before.epoch() != after.epoch()) {
-            parts.callbacks().tell(listener -> listener.onRole(after.role(), after.epoch()));
+            context.callbacks().tell(listener -> listener.onRole(after.role(), after.epoch()));
         }
         if (!before.leader().equals(after.leader()) || before.epoch() != after.epoch()) {
-            parts.callbacks().tell(listener -> listener.onLeader(after.leader(), after.epoch()));
+            context.callbacks().tell(listener -> listener.onLeader(after.leader(), after.epoch()));
         }
         if (!before.membership().equals(after.membership())) {
-            parts.callbacks().tell(listener -> listener.onMembership(after.membership()));
+            context.callbacks().tell(listener -> listener.onMembership(after.membership()));
         }
     }
 
@@ -832,7 +832,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
         Bytes content = envelope.content();
-        long now = parts.host().nanoTime();
+        long now = context.host().nanoTime();
         if (StopNotices.isNotice(envelope)) {
             onStopNotice(from, logEnd(content), now);
             return;
@@ -887,7 +887,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         if (request.hasNeed()) {
             supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
         } else {
-            inbox.tryHoldChunk(Math.min(request.getBytesMax(), parts.options().snapshotChunkBytes()))
+            inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
                     .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
         }
     }

@@ -32,7 +32,7 @@ final class SnapshotSearch {
     /** An older build delays its snapshots for some seconds after each request, so it is asked rarely. */
     private static final long OLD_BUILD_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final FrameSender frames;
     private final NavigableSet<PeerId> peers;
 
@@ -45,11 +45,11 @@ final class SnapshotSearch {
     /** The highest commit index that a peer has reported; negative before the first answer. */
     private long commitIndex = -1;
 
-    SnapshotSearch(Replica.Parts parts, FrameSender frames, Collection<PeerId> peers) {
-        this.parts = parts;
+    SnapshotSearch(ReplicaContext context, FrameSender frames, Collection<PeerId> peers) {
+        this.context = context;
         this.frames = frames;
         this.peers = new TreeSet<>(peers);
-        lastAsked = parts.self();
+        lastAsked = context.self();
     }
 
     /** Adds a peer that the damaged data may have named. */
@@ -85,7 +85,7 @@ final class SnapshotSearch {
                 .findFirst()
                 .orElse(able.get(0));
         SnapshotNeed.Builder need = SnapshotNeed.newBuilder()
-                .setIdentity(IdentityCodec.encode(parts.identity().get().orElseThrow()))
+                .setIdentity(IdentityCodec.encode(context.identity().get().orElseThrow()))
                 .setIndexMin(index);
         committed.forEach(position ->
                 need.addCommitted(LogEnd.newBuilder().setIndex(position.index()).setEpoch(position.epoch())));
@@ -105,7 +105,7 @@ final class SnapshotSearch {
         }
         SnapshotSupply supply = answer.getSupply();
         if (IdentityCodec.decode(supply.getIdentity())
-                .differsFrom(parts.identity().get().orElseThrow())) {
+                .differsFrom(context.identity().get().orElseThrow())) {
             return;
         }
         commitIndex = Math.max(commitIndex, answer.getCommitIndex());

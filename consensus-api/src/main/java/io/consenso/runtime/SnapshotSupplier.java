@@ -19,7 +19,7 @@ import java.util.Optional;
 final class SnapshotSupplier {
     private static final int EMPTY_ENTRIES_MAX = 256;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final ApplyLane apply;
@@ -29,8 +29,8 @@ final class SnapshotSupplier {
     private long neededIndex;
 
     SnapshotSupplier(
-            Replica.Parts parts, GroupSetup<?> setup, FrameSender frames, ApplyLane apply, SnapshotDemand demand) {
-        this.parts = parts;
+            ReplicaContext context, GroupSetup<?> setup, FrameSender frames, ApplyLane apply, SnapshotDemand demand) {
+        this.context = context;
         this.setup = setup;
         this.frames = frames;
         this.apply = apply;
@@ -39,7 +39,7 @@ final class SnapshotSupplier {
 
     /** Offers the newest snapshot. If it is too old, takes one for the next request. A witness has no state to offer. */
     void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, long commitIndex) {
-        GroupIdentity own = parts.identity().get().orElseThrow();
+        GroupIdentity own = context.identity().get().orElseThrow();
         if (setup.isWitness() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
             return;
         }

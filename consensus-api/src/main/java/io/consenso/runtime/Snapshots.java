@@ -30,27 +30,27 @@ record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer se
     }
 
     static Snapshots of(
-            Replica.Parts parts, boolean isWitness, IntactSnapshots store, FrameSender frames, Events events) {
-        Host host = parts.host();
-        Host.Lane writing = host.lane(parts.name() + "-snapshot");
-        Host.Lane transferring = host.lane(parts.name() + "-transfer");
+            ReplicaContext context, boolean isWitness, IntactSnapshots store, FrameSender frames, Events events) {
+        Host host = context.host();
+        Host.Lane writing = host.lane(context.name() + "-snapshot");
+        Host.Lane transferring = host.lane(context.name() + "-transfer");
         int chunkBytesMax = (int) Math.min(
-                parts.options().snapshotChunkBytes(),
-                Inbox.chunkBytesMax(parts.node().budget()));
+                context.options().snapshotChunkBytes(),
+                Inbox.chunkBytesMax(context.node().budget()));
         return new Snapshots(
                 store,
-                new SnapshotWriter(parts.name(), store, writing, parts.callbacks()),
+                new SnapshotWriter(context.name(), store, writing, context.callbacks()),
                 new SnapshotServer(
-                        parts.name(),
+                        context.name(),
                         store,
                         host,
                         transferring,
-                        parts.options(),
+                        context.options(),
                         frames::sendToAnyStorage,
                         events::progress,
                         events::replace),
                 new SnapshotTransfer(
-                        parts.name(),
+                        context.name(),
                         isWitness,
                         store,
                         host,

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 final class StoredDamage {
     private static final long READ_BYTES_MAX = 1 << 20;
 
-    private final Replica.Parts parts;
+    private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final StoredState stored;
     private final LogView log;
@@ -37,8 +37,8 @@ final class StoredDamage {
      */
     record Peers(Membership members, SortedSet<PeerId> withData) {}
 
-    StoredDamage(Replica.Parts parts, GroupSetup<?> setup, ReplicaLog log, IntactSnapshots snapshots) {
-        this.parts = parts;
+    StoredDamage(ReplicaContext context, GroupSetup<?> setup, ReplicaLog log, IntactSnapshots snapshots) {
+        this.context = context;
         this.setup = setup;
         stored = log.stored();
         this.log = log.tail();
@@ -54,7 +54,7 @@ final class StoredDamage {
     }
 
     private Optional<Storage.Damage> reported() {
-        return parts.storage().damage(parts.group());
+        return context.storage().damage(context.group());
     }
 
     boolean isInLog() {
@@ -114,7 +114,7 @@ final class StoredDamage {
 
     IOException beyondRepair() {
         return new IOException(
-                "the data of " + parts.name() + " is damaged, and no other member can replace it: " + cause());
+                "the data of " + context.name() + " is damaged, and no other member can replace it: " + cause());
     }
 
     /** Returns the peers in a group with these members. */
@@ -125,7 +125,7 @@ final class StoredDamage {
     private Peers peers(Membership members, List<PeerId> formerlyHeard) {
         SortedSet<PeerId> withData = new TreeSet<>(members.members().keySet());
         withData.addAll(formerlyHeard);
-        withData.removeIf(peer -> peer.equals(parts.self()) || (members.contains(peer) && members.isWitness(peer)));
+        withData.removeIf(peer -> peer.equals(context.self()) || (members.contains(peer) && members.isWitness(peer)));
         return new Peers(members, withData);
     }
 

@@ -149,15 +149,15 @@ final class StoredState {
      * replica was started with other voters than the storage names. A directory of format 1 is like this until its
      * voters have formed the group again. Other voters could form it without some of the committed entries.
      */
-    void requireFormerVoters(Replica.Parts parts, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+    void requireFormerVoters(ReplicaContext context, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
         if (group.isPresent() || engine.isEmpty()) {
             return;
         }
         Set<PeerId> known = new TreeSet<>(peers.keySet());
-        known.add(parts.self());
+        known.add(context.self());
         boolean fits = ofSnapshot.isPresent()
                 ? founders.equals(ofSnapshot)
-                : founders.filter(given -> fits(given, known, parts.formWithout()))
+                : founders.filter(given -> fits(given, known, context.formWithout()))
                         .isPresent();
         if (!fits) {
             throw new IllegalArgumentException("this storage has data of a group with the voters "
@@ -240,15 +240,15 @@ final class StoredState {
     }
 
     /** If this storage contains a backup up to this index, begins a new history when the group is formed. */
-    void beginHistoryIfRestored(Replica.Parts parts, long lastIndex) {
+    void beginHistoryIfRestored(ReplicaContext context, long lastIndex) {
         if (isRestored) {
-            storageId = parts.host().random().nextLong() | 1;
+            storageId = context.host().random().nextLong() | 1;
             restore = Optional.of(Continuation.newBuilder()
-                    .setReplica(parts.self().value())
+                    .setReplica(context.self().value())
                     .setStorageId(storageId)
                     .setLastIndex(lastIndex)
                     .setAuthor("a restore")
-                    .setTimeMillis(parts.host().wallMillis())
+                    .setTimeMillis(context.host().wallMillis())
                     .setOfBackup(true)
                     .build());
         }

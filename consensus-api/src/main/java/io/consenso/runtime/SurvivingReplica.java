@@ -174,7 +174,7 @@ public final class SurvivingReplica {
 
     private Stored read() throws IOException {
         try {
-            new StoredGroup(node.storage(), group).verify();
+            new StoredGroup(node.resources().storage(), group).verify();
             return readLog();
         } catch (IOException | UncheckedIOException e) {
             throw new IOException("cannot read the data of " + node.self() + ": " + e.getMessage(), e);
@@ -182,8 +182,8 @@ public final class SurvivingReplica {
     }
 
     private Stored readLog() throws IOException {
-        Log log = node.storage().log(group);
-        StoredState state = new StoredState(log.hardState(), node.storage().storageId(), engine.name());
+        Log log = node.resources().storage().log(group);
+        StoredState state = new StoredState(log.hardState(), node.resources().storage().storageId(), engine.name());
         GroupConfig config = state.group()
                 .orElseThrow(() ->
                         new IllegalStateException(node.self() + " has never been a member of group '" + group + "'"));
@@ -196,11 +196,11 @@ public final class SurvivingReplica {
                 node.self(),
                 state::isSelf,
                 founders,
-                node.storage().snapshots(group).latest().map(stored -> stored.meta()),
+                node.resources().storage().snapshots(group).latest().map(stored -> stored.meta()),
                 state.engine(),
                 log,
-                node.host().random(),
-                node.host().nanoTime());
+                node.resources().host().random(),
+                node.resources().host().nanoTime());
         long committed = engine.create(boot).poll().progress().commitIndex();
         return new Stored(state, boot, log, committed, memberships(boot, log));
     }
@@ -265,7 +265,7 @@ public final class SurvivingReplica {
     private Optional<String> ask(Stored stored, MemberAnswers answers) throws IOException {
         List<Runnable> offers = new ArrayList<>();
         try {
-            stored.memberships().forEach(members -> offers.add(node.addresses().offer(members)));
+            stored.memberships().forEach(members -> offers.add(node.resources().addresses().offer(members)));
             return askAtAllAddresses(stored, answers);
         } finally {
             offers.forEach(Runnable::run);
@@ -277,7 +277,7 @@ public final class SurvivingReplica {
         stored.memberships().forEach(members -> others.addAll(members.members().keySet()));
         others.remove(node.self());
         Set<PeerId> unknown = new TreeSet<>(others);
-        unknown.removeAll(node.transport().peers());
+        unknown.removeAll(node.resources().transport().peers());
         if (!unknown.isEmpty()) {
             return Optional.of("the addresses of " + unknown + " are unknown, so they cannot be asked");
         }
@@ -296,7 +296,7 @@ public final class SurvivingReplica {
 
     /** A process that does not answer as a member may still be one, and may be part of a majority. */
     private Optional<String> refusalOfAnyAnswer(Set<PeerId> others, MemberAnswers answers) throws IOException {
-        Map<PeerId, String> probed = node.transport().probe(others, PROBE_TIMEOUT);
+        Map<PeerId, String> probed = node.resources().transport().probe(others, PROBE_TIMEOUT);
         Set<PeerId> answering = answers.heard();
         answering.retainAll(others);
         answering.addAll(probed.keySet());
@@ -318,14 +318,14 @@ public final class SurvivingReplica {
                         .setMember(true)
                         .setGroup(state.group().orElseThrow())
                         .build())));
-        node.transport().subscribe(group, answers);
+        node.resources().transport().subscribe(group, answers);
         try {
             for (int i = 0; i < ATTEMPTS && !answers.running().containsAll(others); i++) {
-                others.forEach(peer -> node.transport().send(group, peer, hello));
-                node.host().await(new CompletableFuture<>(), RETRY_NANOS);
+                others.forEach(peer -> node.resources().transport().send(group, peer, hello));
+                node.resources().host().await(new CompletableFuture<>(), RETRY_NANOS);
             }
         } finally {
-            node.transport().unsubscribe(group);
+            node.resources().transport().unsubscribe(group);
         }
     }
 
@@ -337,27 +337,27 @@ public final class SurvivingReplica {
     }
 
     private void write(Stored stored, String author, Report report) throws IOException {
-        long storageId = node.host().random().nextLong() | 1;
+        long storageId = node.resources().host().random().nextLong() | 1;
         Log.Batch change = engine.continueAlone(stored.boot(), storageId);
         Continuation.Builder continuation = Continuation.newBuilder()
                 .setReplica(node.self().value())
                 .setStorageId(storageId)
                 .setLastIndex(report.last().index())
                 .setAuthor(author)
-                .setTimeMillis(node.host().wallMillis());
+                .setTimeMillis(node.resources().host().wallMillis());
         report.members().members().keySet().stream()
                 .filter(peer -> !peer.equals(node.self()))
                 .forEach(peer -> continuation.addLost(peer.value()));
         stored.state().raise(versionAfter(stored));
         CompletableFuture<Void> written = new CompletableFuture<>();
-        node.log()
+        node.resources().log()
                 .write(
                         group,
                         stored.state().continueAlone(change, continuation.build()),
                         false,
                         () -> written.complete(null),
                         written::completeExceptionally);
-        node.host().await(written, WRITE_NANOS_MAX);
+        node.resources().host().await(written, WRITE_NANOS_MAX);
         if (!written.isDone()) {
             throw new IOException("the write has not ended; the disk may be full or may hang");
         }

@@ -51,7 +51,7 @@ final class IdentityMutants {
                         "identity-logged-for-an-older-build",
                         "The log gets an identity only when all members understand it.",
                         "IdentityProposal",
-                        "|| !Format.IDENTITY.isWritten(parts.options(), group)",
+                        "|| !Format.IDENTITY.isWritten(context.options(), group)",
                         "",
                         "GroupIdentityTest#aClientThatHasUsedAGroupWithoutAnIdContinuesAfterTheUpgrade"),
                 mutant(

@@ -513,8 +513,8 @@ final class MembershipMutants {
                         "witness-with-a-state-machine",
                         "A replica that the group uses as a witness was started as one.",
                         "runtime/GroupFormation",
-                        "members.isWitness(parts.self()) != setup.isWitness()",
-                        "members.isWitness(parts.self()) && members.voters().isEmpty()",
+                        "members.isWitness(context.self()) != setup.isWitness()",
+                        "members.isWitness(context.self()) && members.voters().isEmpty()",
                         "ReplicaWitnessTest#aReplicaThatWasStartedAsAnotherKindOfMemberHalts"),
                 mutant(
                         "message-for-the-lost-storage-reaches-the-new-one",
@@ -548,8 +548,8 @@ final class MembershipMutants {
                         "lost-storage-replaced-without-a-change",
                         "After the first change, a lost storage is replaced only by another change.",
                         "runtime/GroupFormation",
-                        "if (parts.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {",
-                        "if (parts.replaceLostStorage()) {",
+                        "if (context.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {",
+                        "if (context.replaceLostStorage()) {",
                         "ReplicaMembershipFaultTest#aStorageThatTheLogNamesIsNotReplaced"),
                 mutant(
                         "message-for-a-removed-storage-delivered",

@@ -41,7 +41,7 @@ final class OperationMutants {
                                 "held-write-outlives-its-replica",
                                 "A write that waits for space ends with its replica.",
                                 "io/consenso/runtime/Node.java",
-                                "log.forget(group);",
+                                "resources.log().forget(group);",
                                 "")
                         .foundBy("ReplicaSpaceTest#aClosedReplicaWritesNothingWhenSpaceReturns"),
                 new Mutant(

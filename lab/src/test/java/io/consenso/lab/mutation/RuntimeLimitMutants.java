@@ -21,7 +21,7 @@ final class RuntimeLimitMutants {
                         "GroupFormation",
                         """
                 .allMatch(peer ->
-                        peer.equals(parts.self()) || confirmed.contains(peer) || parts.formWithout().contains(peer));
+                        peer.equals(context.self()) || confirmed.contains(peer) || context.formWithout().contains(peer));
                 """,
                         ".anyMatch(confirmed::contains);",
                         "ReplicaFormationTest#aWipedReplicaAndALateOneDoNotForgetAnAcknowledgedWrite"),
@@ -99,7 +99,7 @@ final class RuntimeLimitMutants {
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",
                         "Replica",
-                        "parts.host().await(loop.resign(), left);",
+                        "context.host().await(loop.resign(), left);",
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
                 mutant(
@@ -162,7 +162,7 @@ final class RuntimeLimitMutants {
                         "frame-limit-not-checked",
                         "A replica does not start if its options allow messages that are longer than a frame.",
                         "Replica",
-                        "new FrameLimit(parts.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());",
+                        "new FrameLimit(context.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());",
                         "",
                         "ReplicaGroupTest#aReplicaWhoseCommandsCouldBeLongerThanAFrameDoesNotStart"),
                 mutant(
@@ -198,7 +198,7 @@ final class RuntimeLimitMutants {
                         "A failed snapshot does not halt the replica.",
                         "ApplyLane",
                         """
-                LOG.warn("{}: capturing the state at {} failed; retrying later", parts.name(), applied.index(), t);
+                LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
                 """,
                         "fail(t);",
                         "ReplicaSnapshotTest#aStateThatCannotBeCapturedCostsASnapshotAndNoReplica"),

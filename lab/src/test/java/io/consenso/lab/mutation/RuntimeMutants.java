@@ -245,8 +245,8 @@ final class RuntimeMutants {
                         "session-name-used-again-after-a-restart",
                         "A restarted replica opens a new session.",
                         "LocalRequests",
-                        "parts.host().random().nextLong()",
-                        "parts.self().hashCode()"),
+                        "context.host().random().nextLong()",
+                        "context.self().hashCode()"),
                 mutant(
                         "sent-again-after-its-session-expired",
                         "A command that may have been applied in an expired session is not sent again.",

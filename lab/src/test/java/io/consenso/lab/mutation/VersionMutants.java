@@ -37,7 +37,7 @@ final class VersionMutants {
                         "version-not-checked-at-a-start",
                         "A replica that does not support the version of its group does not start.",
                         "Replica",
-                        "VersionAgreement.requireSupported(state.version(), parts.version());",
+                        "VersionAgreement.requireSupported(state.version(), context.version());",
                         "",
                         "ReplicaVersionTest#anOlderBuildDoesNotStartAfterTheVersionHasRisen"),
                 mutant(
