@@ -76,7 +76,7 @@ final class Applier {
     }
 
     /** Makes decisions for commands or executes requests on the leader. Does not change the state. */
-    PreparedEntry execute(Execution.Work work) throws MalformedFrameException {
+    PreparedEntry execute(Work work) throws MalformedFrameException {
         return decisions.isPresent()
                 ? decisions.get().decide(work)
                 : execution.orElseThrow().execute(work, changedAt);
@@ -198,7 +198,7 @@ final class Applier {
 
     /** Raises the version of the group. Throws if this build does not support it, before anything else is applied. */
     private void raise(Version to, long atIndex) {
-        VersionAgreement.requireSupported(to, supported);
+        SupportedVersion.require(to, supported);
         Version before = version;
         version = before.union(to);
         if (version.library() > before.library()) {

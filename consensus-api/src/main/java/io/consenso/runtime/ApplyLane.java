@@ -49,6 +49,7 @@ final class ApplyLane {
     private static final long QUICK_NANOS = 500_000;
 
     private final ReplicaContext context;
+    private final Replication replication;
     private final ReplicatedState machine;
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
@@ -93,7 +94,7 @@ final class ApplyLane {
         }
     }
 
-    private record Waiting(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted) {}
+    private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
     /** Receives the events of the apply lane. */
     interface Events {
@@ -135,6 +136,7 @@ final class ApplyLane {
             SnapshotTrigger trigger,
             Events events) {
         this.context = context;
+        this.replication = replication;
         machine = replication.state();
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
@@ -155,6 +157,10 @@ final class ApplyLane {
      */
     LogPosition applied() {
         return applied;
+    }
+
+    Replication replication() {
+        return replication;
     }
 
     /** Returns the version of the group at the applied position. Any thread. */
@@ -230,7 +236,7 @@ final class ApplyLane {
      * Executes commands on the leader after the entry at {@code atIndex} is applied. A later call replaces a waiting
      * one. Any thread.
      */
-    void execute(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted) {
+    void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
         handOver(() -> {
             toExecute = Optional.of(new Waiting(atIndex, work, whenExecuted));
             executeIfDue();

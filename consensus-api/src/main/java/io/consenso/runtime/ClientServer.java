@@ -50,7 +50,7 @@ final class ClientServer implements Transport.Receiver {
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
     private final ReplicaContext context;
-    private final Replica replica;
+    private final ServedReplica replica;
     private final ReplicaLoop<?> loop;
     private final RemoteSessions sessions;
     private final SnapshotServer snapshots;
@@ -64,7 +64,7 @@ final class ClientServer implements Transport.Receiver {
 
     ClientServer(
             ReplicaContext context,
-            Replica replica,
+            ServedReplica replica,
             ReplicaLoop<?> loop,
             RemoteSessions sessions,
             SnapshotServer snapshots) {
@@ -311,12 +311,12 @@ final class ClientServer implements Transport.Receiver {
 
     private CompletableFuture<Membership> change(ChangeRequest change) {
         Membership requested = MembershipCodec.decode(change.getMembership());
-        return change.getForced() ? replica.forceMembership(requested) : replica.changeMembership(requested);
+        return replica.changeMembership(requested, change.getForced());
     }
 
     private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
         CompletableFuture<SnapshotMeta> taken = isLinearizable
-                ? replica.query(Reads.BARRIER).thenCompose(passed -> replica.checkpoint())
+                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
                 : replica.checkpoint();
         return taken.thenApply(meta -> ClientReply.newBuilder()
                 .setChunk(SnapshotChunk.newBuilder().setIndex(meta.index()).setEpoch(meta.epoch())));

@@ -24,7 +24,7 @@ final class Decisions {
     }
 
     /** Makes decisions for as many commands as fit into an entry with their decisions, at least one. */
-    PreparedEntry decide(Execution.Work work) throws MalformedFrameException {
+    PreparedEntry decide(Work work) throws MalformedFrameException {
         List<CommandBlock> decided = new ArrayList<>();
         List<CommandBlock> left = new ArrayList<>();
         int bytes = 0;

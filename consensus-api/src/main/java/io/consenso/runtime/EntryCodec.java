@@ -43,7 +43,7 @@ final class EntryCodec {
             List<CommandBlock> blocks) {}
 
     /** Encodes commands for active replication. */
-    static Bytes encode(Execution.Work work) {
+    static Bytes encode(Work work) {
         return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks());
     }
 

@@ -18,7 +18,7 @@ interface EntryMaker {
      * waiting.
      */
     interface Queue {
-        Optional<Execution.Work> take(List<CommandBlock> first) throws MalformedFrameException;
+        Optional<Work> take(List<CommandBlock> first) throws MalformedFrameException;
     }
 
     /** Returns the payload of the next entry, if it can be created now. */

@@ -27,15 +27,6 @@ final class Execution {
     private int takenLast = 1;
 
     /**
-     * The commands for one entry.
-     *
-     * @param timeMillis the time of the leader's clock
-     * @param seed the seed of the entry
-     * @param blocks the waiting blocks, in order
-     */
-    record Work(long timeMillis, long seed, List<CommandBlock> blocks) {}
-
-    /**
      * A block and its requests that are passed to the state machine.
      *
      * @param first the sequence number of the first passed request

@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Bytes;
+import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,5 +136,10 @@ final class FetchWindow {
             position += chunk.length();
         }
         return next;
+    }
+
+    /** Returns the length up to which all chunks of a fetch find room in the inbox together. */
+    static long chunkBytesMax(MemoryBudget budget) {
+        return Math.max(CHUNK_BYTES_MIN, budget.bytesMax(MemoryBudget.Use.INBOX) / (2 * CHUNKS_MAX));
     }
 }

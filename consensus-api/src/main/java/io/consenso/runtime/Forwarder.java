@@ -18,6 +18,7 @@ final class Forwarder {
     private static final long ASK_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
     private final ReplicaContext context;
+    private final LocalRequests requests;
     private final Proposals proposals;
     private final OwnSession own;
     private final Runnable wake;
@@ -34,6 +35,7 @@ final class Forwarder {
 
     Forwarder(ReplicaContext context, LocalRequests requests, Runnable wake) {
         this.context = context;
+        this.requests = requests;
         proposals = requests.proposals();
         own = requests.session();
         this.wake = wake;
@@ -41,13 +43,12 @@ final class Forwarder {
     }
 
     /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
-    void forward(Optional<PeerId> leader, SnapshotTransfer.Sender sender) {
+    void forward(Optional<PeerId> leader, Sender sender) {
         if (leader.isEmpty() || leader.get().equals(context.self())) {
             return;
         }
         while (proposals.hasUnsent() && proposals.isSentBelow(windowBytes, wake)) {
-            Optional<CommandBlock> block = Ordering.takeOwn(
-                    proposals, own, context.host().nanoTime(), context.options().batchBytesMax());
+            Optional<CommandBlock> block = requests.takeCommands(context.host().nanoTime(), context.options().batchBytesMax());
             if (block.isEmpty()) {
                 return;
             }
@@ -58,7 +59,7 @@ final class Forwarder {
         }
     }
 
-    private void send(CommandBlock block, PeerId leader, SnapshotTransfer.Sender sender) {
+    private void send(CommandBlock block, PeerId leader, Sender sender) {
         isFloorStale = false;
         Frame frame = Frame.of(Headers.encode(EntryCodec.toProto(block)), block.commands());
         sender.send(leader, Envelope.Kind.FORWARD, frame);
@@ -77,7 +78,7 @@ final class Forwarder {
     }
 
     /** Checks whether the sent commands have arrived, if none was answered for too long. */
-    void askForLost(long nowNanos, Optional<PeerId> leader, SnapshotTransfer.Sender sender) {
+    void askForLost(long nowNanos, Optional<PeerId> leader, Sender sender) {
         if (!proposals.awaitsAnswers() || proposals.head() != headSeen) {
             headSeen = proposals.head();
             quietSinceNanos = nowNanos;

@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Style;
 import java.util.Optional;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param founders the members that form the group; empty if this replica joins an existing one
  * @param <M> the engine's message type
  */
-record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Replication replication) {
+record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Style style) {
     /** Returns the configuration that is stored with the log and compared at each start. */
     Optional<GroupConfig> config() {
         return founders.map(this::config);
@@ -52,7 +53,7 @@ record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Rep
 
     /** Returns whether this replica votes but stores no commands. */
     boolean isWitness() {
-        return replication instanceof Replication.Witness;
+        return style == Style.WITNESS;
     }
 
     /** Returns the members that formed the group. */

@@ -50,11 +50,6 @@ final class Inbox {
         served = budget.open(Use.INBOX);
     }
 
-    /** Returns the length up to which all chunks of a fetch find room together. */
-    static long chunkBytesMax(MemoryBudget budget) {
-        return Math.max(FetchWindow.CHUNK_BYTES_MIN, budget.bytesMax(Use.INBOX) / (2 * FetchWindow.CHUNKS_MAX));
-    }
-
     void add(Input input) {
         waiting.add(input);
         if (isClosed) {

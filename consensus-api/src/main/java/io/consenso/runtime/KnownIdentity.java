@@ -2,14 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
-import io.consenso.Bytes;
-import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.proto.GroupConfig;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * What a replica knows about the identity of its group. Thread-safe.
@@ -44,40 +40,5 @@ final class KnownIdentity {
             groupId = id;
             identity = identity.map(known -> new GroupIdentity(id, known.historyId()));
         }
-    }
-
-    /**
-     * Runs a query for a position of this history, or rejects it.
-     *
-     * @param atIndex runs a query after the index of the position is applied
-     */
-    CompletableFuture<Bytes> query(
-            GroupIdentity history, Bytes query, Function<Bytes, CompletableFuture<Bytes>> atIndex) {
-        if (identity.filter(own -> own.confirms(history) || own.differsFrom(history))
-                .isPresent()) {
-            return queryIfConfirmed(history, query, atIndex);
-        }
-        // The entries up to the index may contain the id.
-        CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        var unused = atIndex.apply(Reads.BARRIER)
-                .thenCompose(reached -> queryIfConfirmed(history, query, atIndex))
-                .whenComplete((reply, failure) -> {
-                    if (failure == null) {
-                        answer.complete(reply);
-                    } else {
-                        answer.completeExceptionally(failure.getCause());
-                    }
-                });
-        return answer;
-    }
-
-    private CompletableFuture<Bytes> queryIfConfirmed(
-            GroupIdentity history, Bytes query, Function<Bytes, CompletableFuture<Bytes>> atIndex) {
-        GroupIdentity own = identity.orElseThrow();
-        return own.confirms(history)
-                ? atIndex.apply(query)
-                : CompletableFuture.failedFuture(
-                        new ConsensusException.Rejected("the position is of " + history + ", but this replica is of "
-                                + own + ": another group, or one that was restored or recovered"));
     }
 }

@@ -5,6 +5,7 @@ package io.consenso.runtime;
 import io.consenso.Bytes;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -135,17 +136,30 @@ final class LocalRequests {
         return BATCH.get() == this;
     }
 
+    /** Returns this replica's next commands, or a request to open a session if it has none. Loop lane. */
+    Optional<CommandBlock> takeCommands(long nowNanos, int bytesMax) {
+        if (session.mustAsk(nowNanos)) {
+            return Optional.of(CommandBlock.open(session.request()));
+        }
+        long id = session.id();
+        return id == 0 ? Optional.empty() : proposals.take(id, bytesMax);
+    }
+
     int count() {
         return proposals.count() + reads.count();
     }
 
-    /** Returns when the loop lane must run for the open requests, or {@link Long#MAX_VALUE}. Loop lane. */
-    long wakeAt(long nowNanos, EngineClock clock) {
+    /**
+     * Returns when the loop lane must run for the open requests, or {@link Long#MAX_VALUE}. Loop lane.
+     *
+     * @param slowdown how often the speed of the replica's timers is halved
+     */
+    long wakeAt(long nowNanos, int slowdown) {
         if (isIdle()) {
             return Long.MAX_VALUE;
         }
         long dueAt = Math.min(proposals.dueAt(), reads.dueAt());
-        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + clock.stretch(CHECK_NANOS), dueAt));
+        return Math.max(nowNanos + PRECISION_NANOS, Math.min(nowNanos + (CHECK_NANOS << slowdown), dueAt));
     }
 
     boolean isIdle() {

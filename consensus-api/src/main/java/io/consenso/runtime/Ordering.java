@@ -29,6 +29,7 @@ final class Ordering {
     static final int BLOCK_COST_BYTES = 256;
 
     private final ReplicaContext context;
+    private final LocalRequests requests;
     private final Proposals proposals;
     private final OwnSession own;
     private final EntryMaker entries;
@@ -70,6 +71,7 @@ final class Ordering {
 
     Ordering(ReplicaContext context, LocalRequests requests, EntryMaker entries) {
         this.context = context;
+        this.requests = requests;
         proposals = requests.proposals();
         own = requests.session();
         this.entries = entries;
@@ -260,7 +262,7 @@ final class Ordering {
         return proposals.hasUnsent() && own.id() != 0;
     }
 
-    private Optional<Execution.Work> collect(List<CommandBlock> first) throws MalformedFrameException {
+    private Optional<Work> collect(List<CommandBlock> first) throws MalformedFrameException {
         List<CommandBlock> blocks = new ArrayList<>();
         int bytes = 0;
         for (CommandBlock block : first) {
@@ -269,7 +271,7 @@ final class Ordering {
         int bytesMax = context.options().batchBytesMax();
         if (bytes < bytesMax && proposals.hasUnsent()) {
             Optional<CommandBlock> mine =
-                    takeOwn(proposals, own, context.host().nanoTime(), forwarded.isEmpty() ? bytesMax : bytesMax / 2);
+                    requests.takeCommands(context.host().nanoTime(), forwarded.isEmpty() ? bytesMax : bytesMax / 2);
             if (mine.isPresent()) {
                 blocks.add(mine.get());
                 bytes += mine.get().size();
@@ -281,7 +283,7 @@ final class Ordering {
         }
         return blocks.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Execution.Work(stamp(), random.nextLong(), blocks));
+                : Optional.of(new Work(stamp(), random.nextLong(), blocks));
     }
 
     /**
@@ -313,14 +315,5 @@ final class Ordering {
         }
         Received known = received.get(session);
         return known == null ? 0 : known.floor();
-    }
-
-    /** Returns this replica's next commands, or a request to open a session if it has none. */
-    static Optional<CommandBlock> takeOwn(Proposals proposals, OwnSession own, long nowNanos, int bytesMax) {
-        if (own.mustAsk(nowNanos)) {
-            return Optional.of(CommandBlock.open(own.request()));
-        }
-        long session = own.id();
-        return session == 0 ? Optional.empty() : proposals.take(session, bytesMax);
     }
 }

@@ -42,7 +42,7 @@ final class PrimaryTurn implements EntryMaker {
      * the loop lane.
      */
     interface Executor {
-        void execute(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted);
+        void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted);
     }
 
     PrimaryTurn(Style style, Executor executor) {
@@ -65,7 +65,7 @@ final class PrimaryTurn implements EntryMaker {
     @Override
     public Optional<Bytes> next(Queue queue, long commitIndex) throws MalformedFrameException {
         if (isFree()) {
-            Optional<Execution.Work> work = queue.take(left);
+            Optional<Work> work = queue.take(left);
             left = List.of();
             // A decision may be made on any state, so it need not wait for earlier entries.
             work.ifPresent(commands -> execute(style == Style.PASSIVE ? commitIndex : 0, commands));
@@ -73,7 +73,7 @@ final class PrimaryTurn implements EntryMaker {
         return Optional.empty();
     }
 
-    private void execute(long atIndex, Execution.Work work) {
+    private void execute(long atIndex, Work work) {
         stage = Stage.EXECUTING;
         long leadership = leaderships;
         executor.execute(atIndex, work, prepared -> {

@@ -148,7 +148,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 restored.map(SnapshotMeta::index).orElse(0L),
                 members.orElse(Membership.of(List.of(context.self()))));
         engine = new IdleEngine<>(progress);
-        ordering = new Ordering(context, requests, setup.replication().newEntryMaker(this::execute));
+        ordering = new Ordering(context, requests, apply.replication().newEntryMaker(this::execute));
         forwarder = new Forwarder(context, requests, this::wakeApart);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
         supplier = new SnapshotSupplier(context, setup, frames, apply, demand);
@@ -507,7 +507,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         }
     }
 
-    private void execute(long atIndex, Execution.Work work, Consumer<PreparedEntry> whenExecuted) {
+    private void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
         apply.execute(atIndex, work, prepared -> input(() -> whenExecuted.accept(prepared)));
     }
 
@@ -537,7 +537,9 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 awaitsIdentity = !proposeVersionAndIdentity();
                 if (!awaitsIdentity) {
                     proposeCommands(now);
-                    supplier.extendLog(engine, ordering, log.tail().lastIndex());
+                    for (long i = supplier.takeMissingEntries(log.tail().lastIndex()); i > 0; i--) {
+                        ordering.propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
+                    }
                 }
             } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
                 // A replica that stops could not receive the answers.
@@ -570,7 +572,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
         long longAgo = now - setup.engine().electionTimeout().toNanos();
         if (memory.mustProbe(context.node().log().isWritingSince(longAgo))) {
             ordering.propose(
-                    engine, EntryCodec.encode(setup.replication().style(), apply.version(), Optional.empty(), 0));
+                    engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
         }
     }
 
@@ -589,7 +591,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
                 long time = context.host().wallMillis();
-                ordering.propose(engine, EntryCodec.encode(setup.replication().style(), version, logged, time));
+                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
             }
         }
         return true;
@@ -778,7 +780,7 @@ final class ReplicaLoop<M> implements Transport.Receiver {
                 transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity;
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt =
-                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock), changesAt));
+                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock.slowdown()), changesAt));
         if (wakeAt < timerAtNanos) {
             timerAtNanos = wakeAt;
             lane.after(Math.max(0, wakeAt - now), () -> {

@@ -42,7 +42,7 @@ final class SnapshotServer {
     private final Host.Lane lane;
     private final int chunkBytesMax;
     private final long bytesPerSecond;
-    private final SnapshotTransfer.Sender sender;
+    private final Sender sender;
     private final Supplier<Progress> progress;
     private final Supplier<? extends Future<?>> newSnapshot;
     private final Map<PeerId, Served> served = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ final class SnapshotServer {
             Host host,
             Host.Lane lane,
             ReplicaOptions options,
-            SnapshotTransfer.Sender sender,
+            Sender sender,
             Supplier<Progress> progress,
             Supplier<? extends Future<?>> newSnapshot) {
         this.name = name;

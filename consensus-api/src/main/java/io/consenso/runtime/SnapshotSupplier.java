@@ -25,7 +25,7 @@ final class SnapshotSupplier {
     private final ApplyLane apply;
     private final SnapshotDemand demand;
 
-    /** The highest index that a peer needs in a snapshot, since the last call of {@link #extendLog}. */
+    /** The highest index that a peer needs in a snapshot, since the last call of {@link #takeMissingEntries}. */
     private long neededIndex;
 
     SnapshotSupplier(
@@ -69,15 +69,12 @@ final class SnapshotSupplier {
     }
 
     /**
-     * Lets a leader append entries without effect if its log ends before the entry that a peer needs. That entry of the
-     * peer was never committed, and an idle group would never reach its index.
+     * Returns how many entries without effect a leader must append, because its log ends before the entry that a peer
+     * needs. That entry of the peer was never committed, and an idle group would never reach its index.
      */
-    void extendLog(Engine<?> engine, Ordering ordering, long lastIndex) {
+    long takeMissingEntries(long lastIndex) {
         long missing = Math.min(neededIndex - lastIndex, EMPTY_ENTRIES_MAX);
         neededIndex = 0;
-        for (int i = 0; i < missing; i++) {
-            ordering.propose(
-                    engine, EntryCodec.encode(setup.replication().style(), apply.version(), Optional.empty(), 0));
-        }
+        return missing;
     }
 }

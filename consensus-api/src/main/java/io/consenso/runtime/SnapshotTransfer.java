@@ -69,11 +69,6 @@ final class SnapshotTransfer {
     /** A fetched snapshot whose following entries this replica does not have yet. */
     private volatile Optional<Fetch> held = Optional.empty();
 
-    /** Sends frames to peers. */
-    interface Sender {
-        void send(PeerId to, Envelope.Kind kind, Frame content);
-    }
-
     /**
      * @param isWitness whether this replica needs only the positions of the snapshots, not their contents
      * @param lane writes the snapshot

@@ -36,7 +36,7 @@ record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer se
         Host.Lane transferring = host.lane(context.name() + "-transfer");
         int chunkBytesMax = (int) Math.min(
                 context.options().snapshotChunkBytes(),
-                Inbox.chunkBytesMax(context.node().budget()));
+                FetchWindow.chunkBytesMax(context.node().budget()));
         return new Snapshots(
                 store,
                 new SnapshotWriter(context.name(), store, writing, context.callbacks()),

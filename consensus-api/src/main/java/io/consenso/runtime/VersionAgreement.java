@@ -36,28 +36,6 @@ final class VersionAgreement {
     }
 
     /**
-     * Throws {@link IllegalArgumentException} if this build does not understand a version that the group uses. The
-     * replica must then halt before it reads anything else.
-     */
-    static void requireSupported(Version group, Version own) {
-        if (!own.includes(group)) {
-            throw new IllegalArgumentException("the group uses " + describe(group) + ", but this build only supports "
-                    + describe(own) + "; start this replica with " + remedy(group, own));
-        }
-    }
-
-    private static String remedy(Version group, Version supported) {
-        return group.library() > supported.library()
-                ? "a build and a libraryVersion that support it"
-                : "the newer build";
-    }
-
-    private static String describe(Version version) {
-        return "version " + version.application() + " of the application and version " + version.library()
-                + " of the library";
-    }
-
-    /**
      * Returns the version that a witness of this build supports. It understands all versions of the application, because it
      * stores no commands.
      */
@@ -146,8 +124,8 @@ final class VersionAgreement {
             if (version == null) {
                 return Optional.of("the version of " + peer + " is unknown");
             } else if (!version.includes(needed)) {
-                return Optional.of("the group uses " + describe(needed) + ", but " + peer + " only supports "
-                        + describe(version) + "; start it with " + remedy(needed, version));
+                return Optional.of("the group uses " + SupportedVersion.describe(needed) + ", but " + peer + " only supports "
+                        + SupportedVersion.describe(version) + "; start it with " + SupportedVersion.remedy(needed, version));
             }
         }
         return Optional.empty();

@@ -24,7 +24,7 @@ final class EntryCodecTest {
                 block(3, one),
                 CommandBlock.open(OpenSession.newBuilder().setNonceLow(5).build()),
                 block(4, other));
-        EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Execution.Work(77, seed, blocks)));
+        EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Work(77, seed, blocks)));
         assertThat(batch)
                 .isEqualTo(new EntryCodec.Batch(77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), blocks));
         assertThat(commands(batch.blocks().get(0)))
@@ -47,7 +47,7 @@ final class EntryCodecTest {
     void activeEntryHasNoFieldsOfOtherStyles() {
         List<CommandBlock> blocks = List.of(block(3, List.of(new byte[] {1})));
         Bytes named = EntryCodec.encode(Style.ACTIVE, new PreparedEntry(77, 5, 0, blocks, List.of()));
-        assertThat(named).isEqualTo(EntryCodec.encode(new Execution.Work(77, 5, blocks)));
+        assertThat(named).isEqualTo(EntryCodec.encode(new Work(77, 5, blocks)));
     }
 
     @Test
@@ -60,7 +60,7 @@ final class EntryCodecTest {
 
     @Test
     void truncatedBatchIsRejected() throws Exception {
-        Bytes whole = EntryCodec.encode(new Execution.Work(1, 2, List.of(block(1, List.of(new byte[] {1, 2, 3})))));
+        Bytes whole = EntryCodec.encode(new Work(1, 2, List.of(block(1, List.of(new byte[] {1, 2, 3})))));
         for (int length = 0; length < whole.length(); length++) {
             Bytes cut = whole.slice(0, length);
             assertThatThrownBy(() -> EntryCodec.decode(cut)).isInstanceOf(MalformedFrameException.class);
@@ -76,7 +76,7 @@ final class EntryCodecTest {
         for (int i = 0; i < 64; i++) {
             commands.add(new byte[128]);
         }
-        int encoded = EntryCodec.encode(new Execution.Work(System.currentTimeMillis(), 1, List.of(block(1, commands))))
+        int encoded = EntryCodec.encode(new Work(System.currentTimeMillis(), 1, List.of(block(1, commands))))
                 .length();
         assertThat(encoded).isLessThan(64 * 130 + 48);
     }

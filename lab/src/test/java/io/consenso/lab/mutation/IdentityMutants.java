@@ -36,7 +36,7 @@ final class IdentityMutants {
                 mutant(
                         "restore-keeps-the-history",
                         "A restored backup begins a new history.",
-                        "Replica",
+                        "RunningReplica",
                         "state.beginHistoryIfRestored(parts, newest.get().meta().index());",
                         "",
                         "GroupIdentityTest#aClientFailsAfterARestoreAndANewOneWorks"),

@@ -28,7 +28,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
-                        "Replica",
+                        "RunningReplica",
                         "state.group().ifPresent(setup::requireFits);",
                         "",
                         "ReplicaFormationTest#aReplicaDoesNotStartWithOtherVotersThanItsGroupHas"),
@@ -98,7 +98,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",
-                        "Replica",
+                        "RunningReplica",
                         "context.host().await(loop.resign(), left);",
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
@@ -161,8 +161,8 @@ final class RuntimeLimitMutants {
                 mutant(
                         "frame-limit-not-checked",
                         "A replica does not start if its options allow messages that are longer than a frame.",
-                        "Replica",
-                        "new FrameLimit(context.transport().frameBytesMax()).require(options, setup.replication(), setup.engine());",
+                        "RunningReplica",
+                        "new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());",
                         "",
                         "ReplicaGroupTest#aReplicaWhoseCommandsCouldBeLongerThanAFrameDoesNotStart"),
                 mutant(

@@ -30,14 +30,14 @@ final class VersionMutants {
                         "unsupported-version-applied",
                         "A replica halts before it applies an entry of a version that it does not support.",
                         "Applier",
-                        "VersionAgreement.requireSupported(to, supported);",
+                        "SupportedVersion.require(to, supported);",
                         "",
                         "ReplicaVersionTest#anOlderBuildHaltsBeforeItAppliesAnythingOfANewerVersion"),
                 mutant(
                         "version-not-checked-at-a-start",
                         "A replica that does not support the version of its group does not start.",
-                        "Replica",
-                        "VersionAgreement.requireSupported(state.version(), context.version());",
+                        "RunningReplica",
+                        "SupportedVersion.require(state.version(), context.version());",
                         "",
                         "ReplicaVersionTest#anOlderBuildDoesNotStartAfterTheVersionHasRisen"),
                 mutant(
