@@ -4,6 +4,7 @@
  * The core of the replicated state machine. Contains the interfaces for applications, storage adapters, transports and
  * consensus protocols, and the runtime that runs a protocol.
  */
+@SuppressWarnings("module") // the testkit is compiled later
 module io.consenso.api {
     requires static transitive org.jspecify;
     requires com.google.protobuf;
@@ -14,5 +15,7 @@ module io.consenso.api {
     exports io.consenso.engine;
     exports io.consenso.engine.parts;
     exports io.consenso.runtime;
+    exports io.consenso.runtime.internal.wire to
+            io.consenso.testkit;
     exports io.consenso.spi;
 }

@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,6 +30,13 @@ class PackageLineTest {
             "io.consenso.engine.parts..",
             "io.consenso.runtime..",
             "io.consenso.client..");
+
+    private static final String RUNTIME = "io.consenso.runtime";
+
+    private static final List<String> RUNTIME_LINE = Stream.of(
+                    "wire", "node", "log", "request", "snapshot", "apply", "member", "repair", "loop", "remote", "replica")
+            .map(name -> RUNTIME + ".internal." + name)
+            .toList();
 
     private static final JavaClasses CLASSES = new ClassFileImporter().importPath("target/classes");
 
@@ -50,6 +62,27 @@ class PackageLineTest {
                 .check(CLASSES);
     }
 
+    @Test
+    void everyPackageOfTheRuntimeHasALayer() {
+        classes()
+                .that()
+                .resideInAPackage(RUNTIME + ".internal..")
+                .should()
+                .resideInAnyPackage(RUNTIME_LINE.toArray(String[]::new))
+                .check(CLASSES);
+    }
+
+    @Test
+    void theInternalsKnowOnlyOptionsAndListenerOfThePublicRuntime() {
+        noClasses()
+                .that()
+                .resideInAPackage(RUNTIME + ".internal..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage(RUNTIME).and(not(belongToAnyOf(ReplicaOptions.class, ReplicaListener.class))))
+                .check(CLASSES);
+    }
+
     /** The runtime must not depend on the building blocks of engines. */
     @Test
     void runtimeDoesNotDependOnEngineParts() {
@@ -63,7 +96,8 @@ class PackageLineTest {
     }
 
     static Stream<Arguments> packagesAndHigherLayers() {
-        return IntStream.range(0, LINE.size() - 1)
-                .mapToObj(i -> Arguments.of(LINE.get(i), LINE.subList(i + 1, LINE.size())));
+        return Stream.of(LINE, RUNTIME_LINE)
+                .flatMap(line -> IntStream.range(0, line.size() - 1)
+                        .mapToObj(i -> Arguments.of(line.get(i), line.subList(i + 1, line.size()))));
     }
 }

@@ -12,7 +12,7 @@ import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
-import io.consenso.runtime.IdentityCodec;
+import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;

@@ -11,7 +11,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.runtime.IdentityCodec;
+import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;

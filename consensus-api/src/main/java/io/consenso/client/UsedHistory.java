@@ -3,7 +3,7 @@
 package io.consenso.client;
 
 import io.consenso.GroupIdentity;
-import io.consenso.runtime.IdentityCodec;
+import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientReply;
 import java.util.Optional;
 

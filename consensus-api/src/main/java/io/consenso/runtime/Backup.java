@@ -10,6 +10,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.Identity;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.runtime.proto.SnapshotHeader;

@@ -5,6 +5,9 @@ package io.consenso.runtime;
 import static io.consenso.runtime.Replica.Builder.required;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.AddressBook;
+import io.consenso.runtime.internal.node.LogLane;
+import io.consenso.runtime.internal.node.NodeResources;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.Storage;

@@ -3,6 +3,11 @@
 package io.consenso.runtime;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.AddressBook;
+import io.consenso.runtime.internal.node.CloseWait;
+import io.consenso.runtime.internal.node.LogLane;
+import io.consenso.runtime.internal.node.NodeResources;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.ProtobufVersion;

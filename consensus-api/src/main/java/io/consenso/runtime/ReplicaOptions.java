@@ -3,6 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 import java.util.List;
 

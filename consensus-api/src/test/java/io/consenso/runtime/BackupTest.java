@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
+import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  *
  * @param name a short unique name, with hyphens between the words
  * @param rule the guarantee that the bug breaks
- * @param file the path of the source file below the source root, such as {@code io/consenso/raft/Voter.java}
+ * @param file the path of the source file below the source root, such as {@code io/consenso/raft/Voter.java}.
+ *     The file may also lie in a package below that directory
  * @param original the text to replace, which must occur exactly once; white space matches any white space
  * @param replacement the new text
  * @param scenario the test that must find the bug, as {@code Class#method}, if random runs rarely find it or if it only
@@ -59,10 +60,5 @@ public record Mutant(
         return Pattern.compile(Arrays.stream(original.strip().split("\\s+"))
                 .map(Pattern::quote)
                 .collect(Collectors.joining("\\s+")));
-    }
-
-    /** Returns the name of the class in the file, such as {@code io.consenso.raft.Voter}. */
-    String className() {
-        return file.substring(0, file.length() - ".java".length()).replace('/', '.');
     }
 }

@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.mutation;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Creates class loaders that contain a {@link Mutant}. Each loader has its own copy of all classes under {@code
@@ -38,7 +42,7 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public ClassLoader load(Mutant mutant) {
-        return new MutantClassLoader(compilation.compile(mutant.name(), mutant.className(), mutatedSource(mutant)));
+        return new MutantClassLoader(compilation.compile(mutant.name(), find(mutant.file()).className(), mutatedSource(mutant)));
     }
 
     /**
@@ -47,7 +51,7 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public String mutatedSource(Mutant mutant) {
-        return mutant.applyTo(source(mutant.file()));
+        return mutant.applyTo(find(mutant.file()).text());
     }
 
     /** Returns a class loader without a bug, for comparison. */
@@ -55,18 +59,26 @@ public final class MutantLoader {
         return new MutantClassLoader(Map.of());
     }
 
-    private String source(String file) {
-        Path path = sourceRoots.stream()
-                .map(root -> root.resolve(file))
-                .filter(Files::isRegularFile)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no " + file + " below " + sourceRoots));
-        try {
-            return Files.readString(path);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private Source find(String file) {
+        for (Path root : sourceRoots) {
+            Path named = root.resolve(file);
+            if (Files.isDirectory(named.getParent())) {
+                try (Stream<Path> below = Files.walk(named.getParent())) {
+                    Optional<Path> found = below.filter(path -> path.endsWith(named.getFileName()))
+                            .min(Comparator.comparingInt(Path::getNameCount));
+                    if (found.isPresent()) {
+                        String name = root.relativize(found.get()).toString().replace(File.separatorChar, '.');
+                        return new Source(name.replaceFirst("\\.java$", ""), Files.readString(found.get()));
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
         }
+        throw new IllegalStateException("no " + file + " below " + sourceRoots);
     }
+
+    private record Source(String className, String text) {}
 
     /**
      * Creates an instance of the class with the same name in this class loader. The class must have a constructor

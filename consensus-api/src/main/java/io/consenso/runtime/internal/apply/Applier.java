@@ -1,0 +1,422 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
+import io.consenso.ReplicatedState;
+import io.consenso.Version;
+import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.OwnSession;
+import io.consenso.runtime.internal.request.Proposals;
+import io.consenso.runtime.internal.request.RemoteSessions;
+import io.consenso.runtime.internal.request.Reply;
+import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.internal.wire.LengthPrefixed;
+import io.consenso.runtime.internal.wire.PreparedEntry;
+import io.consenso.runtime.internal.wire.SupportedVersion;
+import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.OpenSession;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.Style;
+import io.consenso.spi.Entry;
+import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies log entries to the state machine and the sessions. The result depends only on the log, so it is the same on
+ * every replica. Also completes this replica's own proposals. Apply lane only.
+ */
+final class Applier {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    private final ReplicaContext context;
+    private final Replication replication;
+    private final ReplicatedState machine;
+    private final Sessions sessions;
+    private final Optional<Decisions> decisions;
+    private final Optional<Execution> execution;
+    private final Proposals proposals;
+    private final OwnReplies answers;
+    private final OwnSession own;
+    private final RemoteSessions remote;
+    private final Runnable wake;
+    private final Version supported;
+
+    /** The version of the group at the applied position. */
+    private volatile Version version = Version.FIRST;
+
+    /** The last identity in the log up to the applied position. */
+    private volatile GroupIdentity identity = GroupPosition.ZERO.identity();
+
+    /** The index of the last entry that changed the state machine or a session's last sequence number. */
+    private long changedAt;
+
+    private boolean hasRejected;
+
+    /**
+     * @param wake called when the loop lane has something to send
+     */
+    Applier(ReplicaContext context, Replication replication, LocalRequests requests, Sessions sessions, Runnable wake) {
+        ReplicaOptions options = context.options();
+        this.context = context;
+        this.replication = replication;
+        this.sessions = sessions;
+        proposals = requests.proposals();
+        answers = new OwnReplies(proposals);
+        own = requests.session();
+        remote = requests.remote();
+        this.wake = wake;
+        supported = context.version();
+        machine = replication.state();
+        decisions = replication instanceof Replication.SemiActive semiActive
+                ? Optional.of(new Decisions(semiActive.state(), options))
+                : Optional.empty();
+        execution = replication instanceof Replication.Passive passive
+                ? Optional.of(new Execution(passive.state(), sessions, options))
+                : Optional.empty();
+    }
+
+    /** Makes decisions for commands or executes requests on the leader. Does not change the state. */
+    PreparedEntry execute(Work work) throws MalformedFrameException {
+        return decisions.isPresent()
+                ? decisions.get().decide(work)
+                : execution.orElseThrow().execute(work, changedAt);
+    }
+
+    /**
+     * Restores the sessions and other runtime data from a snapshot. Throws {@link IllegalArgumentException} if the
+     * snapshot is of another replication style.
+     */
+    void restore(SnapshotHeader header, long index) {
+        replication.requireSame(header.getStyle(), "the snapshot at " + index);
+        raise(EntryCodec.fromProto(header.getVersion()), index);
+        changedAt = header.getChangedAt();
+        identity = IdentityCodec.decode(header.getIdentity());
+        context.identity().learn(identity.groupId());
+        sessions.restore(header);
+    }
+
+    /**
+     * Applies a COMMANDS entry, and completes the proposals of this replica in it. Entries must be applied in order.
+     *
+     * @param announce lets the status show the entry. Called before the first future completes, which is before the
+     *     end of the entry if its replies are large
+     */
+    void apply(Entry entry, Runnable announce) throws MalformedFrameException {
+        EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
+        if (batch.style() != replication.style()) {
+            replication.requireSame(batch.style(), "entry " + entry.index());
+        }
+        if (batch.version().isPresent()) {
+            applyVersionAndIdentity(batch, entry.index());
+        }
+        // An upgrade must not end sessions, so only commands advance the log time.
+        long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
+        long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
+        // Primary order: an update is valid only for the state that it was computed on.
+        boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;
+        int ordinal = 0;
+        List<OpenSession> closing = new ArrayList<>();
+        for (CommandBlock block : batch.blocks()) {
+            OpenSession request = block.open().orElse(null);
+            if (request != null && request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version)) {
+                closing.add(request);
+            } else if (request != null) {
+                open(request);
+            } else if (isStale) {
+                skipStale(block);
+            } else {
+                ordinal = applyBlock(entry.index(), ordinal, timeMillis, batch.seed(), block, announce);
+            }
+        }
+        // Last, because the updates of a primary were computed on a state in which the sessions exist.
+        closing.forEach(request -> close(request, entry));
+        announce.run();
+        answers.deliver();
+    }
+
+    private void open(OpenSession request) {
+        Sessions.Session session = sessions.open(request);
+        remote.opened(request, session.id());
+        if (own.opened(request, session.id())) {
+            wake.run();
+        }
+    }
+
+    private void close(OpenSession request, Entry entry) {
+        Optional<Long> closed = sessions.close(request);
+        remote.closed(request, closed.orElse(0L));
+        closed.ifPresent(session -> expire(session, entry));
+    }
+
+    /** Skips an entry without commands. Only a witness receives such entries. */
+    void skip(Entry entry) {
+        replication.requireSame(Style.WITNESS, "entry " + entry.index());
+    }
+
+    /** Returns the version of the group at the applied position. Any thread. */
+    Version version() {
+        return version;
+    }
+
+    /** Returns the last identity in the log up to the applied position. Any thread. */
+    GroupIdentity identity() {
+        return identity;
+    }
+
+    private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
+        // The id of a new group does not outdate an update that its primary has already computed.
+        if (!onlyNamesTheGroup(batch)) {
+            changedAt = atIndex;
+        }
+        raise(batch.version().orElseThrow(), atIndex);
+        batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
+        wake.run();
+    }
+
+    /** Returns whether an entry with a version calls no method of the state machine, and sets an identity. */
+    private boolean onlyNamesTheGroup(EntryCodec.Batch batch) {
+        return batch.version().orElseThrow().application() <= version.application()
+                && batch.identity()
+                        .filter(logged -> logged.historyId() == identity.historyId())
+                        .isPresent();
+    }
+
+    private void identify(GroupIdentity logged, long timeMillis, long atIndex) {
+        GroupIdentity before = identity;
+        identity = new GroupIdentity(before.groupId() != 0 ? before.groupId() : logged.groupId(), logged.historyId());
+        context.identity().learn(identity.groupId());
+        if (identity.historyId() != before.historyId()) {
+            LOG.info("{}: the history {} begins at entry {}", context.name(), identity, atIndex);
+            sessions.skipIdsOfEarlierHistories(timeMillis);
+            try {
+                machine.historyBegan(timeMillis);
+            } catch (Exception e) {
+                LOG.warn("{}: the state machine's historyBegan() threw at entry {}", context.name(), atIndex, e);
+            }
+        }
+    }
+
+    /** Raises the version of the group. Throws if this build does not support it, before anything else is applied. */
+    private void raise(Version to, long atIndex) {
+        SupportedVersion.require(to, supported);
+        Version before = version;
+        version = before.union(to);
+        if (version.library() > before.library()) {
+            LOG.info(
+                    "{}: the group has version {} of the library from entry {} on",
+                    context.name(),
+                    version.library(),
+                    atIndex);
+        }
+        if (version.application() > before.application()) {
+            LOG.info(
+                    "{}: the group has version {} of the application from entry {} on",
+                    context.name(),
+                    version.application(),
+                    atIndex);
+            try {
+                machine.versionRaised(version.application());
+            } catch (Exception e) {
+                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), atIndex, e);
+            }
+        }
+    }
+
+    private int applyBlock(
+            long index, int firstOrdinal, long timeMillis, long seed, CommandBlock block, Runnable announce)
+            throws MalformedFrameException {
+        Sessions.Session session = sessions.use(block.session()).orElse(null);
+        boolean mine = block.session() == own.id();
+        if (session == null) {
+            noteExpired(block);
+            return firstOrdinal;
+        }
+        session.forgetBelow(block.floor());
+        BlockReplies replies = new BlockReplies(index, block, session, mine, announce);
+        long sequence = block.first();
+        int ordinal = firstOrdinal;
+        boolean isPaired = replication.isPaired();
+        for (LengthPrefixed reader = block.reader(); reader.hasNext(); sequence++, ordinal++) {
+            Bytes payload = reader.next();
+            Bytes companion = isPaired ? reader.next() : Bytes.EMPTY;
+            if (!session.isNext(sequence, block.floor())) {
+                InvariantViolation.check(execution.isEmpty(), "an update of a command that is not next in its session");
+                continue;
+            }
+            Reply reply = block.isRejected(sequence)
+                    ? Reply.rejection(companion)
+                    : apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
+            session.applied(sequence, reply);
+            changedAt = index;
+            replies.add(reply);
+        }
+        replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
+        return ordinal;
+    }
+
+    /** Passes the replies of a block to its owner in parts of a limited size. Drops them if the owner is elsewhere. */
+    private final class BlockReplies {
+        private final long index;
+        private final CommandBlock block;
+        private final Sessions.Session session;
+        private final boolean mine;
+        private final Runnable announce;
+        private List<Reply> part = new ArrayList<>();
+        private long partBytes;
+        private boolean hasPassed;
+
+        BlockReplies(long index, CommandBlock block, Sessions.Session session, boolean mine, Runnable announce) {
+            this.index = index;
+            this.block = block;
+            this.session = session;
+            this.mine = mine;
+            this.announce = announce;
+        }
+
+        /** Adds the reply to the last command of the session. */
+        void add(Reply reply) {
+            part.add(reply);
+            partBytes += reply.heapBytes();
+            if (partBytes >= Reply.HELD_BYTES_MAX) {
+                pass(false);
+            }
+        }
+
+        /** Passes the rest. After a gap, the owner must send its commands again. */
+        void finish(boolean isGap) {
+            if (!part.isEmpty() || !hasPassed) {
+                pass(isGap);
+            }
+            if (mine && isGap) {
+                answers.then(() -> askAgain(block));
+            }
+        }
+
+        private void pass(boolean isGap) {
+            remote.applied(index, block, session, part, isGap);
+            if (mine && !part.isEmpty()) {
+                answers.add(session.lastSequence() - part.size() + 1, part, partBytes);
+            }
+            part = new ArrayList<>();
+            partBytes = 0;
+            hasPassed = true;
+            if (answers.isFull()) {
+                announce.run();
+                answers.deliver();
+            }
+        }
+    }
+
+    private void askAgain(CommandBlock block) {
+        proposals.missing(block.attempt());
+        wake.run();
+    }
+
+    /**
+     * Applies a command. An exception of the state machine is an outcome like a reply. If it halted the replica, all
+     * replicas would halt at this entry again after each restart.
+     */
+    private Reply apply(Command command, Bytes companion) {
+        try {
+            return Reply.of(Objects.requireNonNull(replication.apply(command, companion), "the reply is null"));
+        } catch (Exception e) {
+            if (!hasRejected) {
+                hasRejected = true;
+                LOG.warn(
+                        "{}: the state machine threw at entry {}; later exceptions are reported only to callers",
+                        context.name(),
+                        command.index(),
+                        e);
+            }
+            return Reply.rejection(e);
+        }
+    }
+
+    private void expire(long session, Entry entry) {
+        remote.end(session);
+        changedAt = entry.index();
+        try {
+            machine.sessionExpired(session, sessions.timeMillis());
+        } catch (Exception e) {
+            LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", context.name(), entry.index(), e);
+        }
+    }
+
+    /**
+     * Skips the updates of a block on all replicas, because the state has changed since they were computed. The owner
+     * sends the commands again, and the primary executes them on the current state.
+     */
+    private void skipStale(CommandBlock block) {
+        if (sessions.use(block.session()).isEmpty()) {
+            noteExpired(block);
+        } else if (block.session() == own.id()) {
+            askAgain(block);
+        } else {
+            remote.end(block.session());
+        }
+    }
+
+    private void noteExpired(CommandBlock block) {
+        remote.end(block.session());
+        if (own.expired(block.session())) {
+            proposals.sessionExpired();
+            wake.run();
+        }
+    }
+
+    /**
+     * Answers this replica's proposals after a snapshot was restored. The skipped entries may have contained its
+     * commands. The replies to them are in the restored session.
+     */
+    void answerFromRestored() {
+        long id = own.id();
+        if (id == 0) {
+            return;
+        }
+        sessions.find(id)
+                .ifPresentOrElse(
+                        session -> {
+                            List<Reply> replies = session.replies();
+                            long first = session.lastSequence() - replies.size() + 1;
+                            proposals.answersLostBelow(first);
+                            proposals.answer(first, replies);
+                        },
+                        () -> {
+                            if (own.expired(id)) {
+                                proposals.sessionLost();
+                            }
+                        });
+        wake.run();
+    }
+
+    /** Returns the runtime data that a snapshot contains in addition to the state. */
+    SnapshotHeader capture() {
+        SnapshotHeader.Builder header = sessions.capture().toBuilder()
+                .setStyle(replication.style())
+                .setChangedAt(execution.isPresent() ? changedAt : 0)
+                .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(context.options(), version));
+        if (!version.equals(Version.FIRST)) {
+            header.setVersion(EntryCodec.toProto(version));
+        }
+        if (identity.groupId() != 0) {
+            header.setIdentity(IdentityCodec.encode(identity));
+        }
+        return header.build();
+    }
+}

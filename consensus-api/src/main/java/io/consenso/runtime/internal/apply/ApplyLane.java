@@ -1,0 +1,594 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
+import io.consenso.LogPosition;
+import io.consenso.Membership;
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
+import io.consenso.Status;
+import io.consenso.Version;
+import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.Histogram;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.request.ReplyMemory;
+import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.SnapshotCodec;
+import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.internal.wire.PreparedEntry;
+import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Surroundings;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the state machine on the apply lane: applies committed entries in order, answers this replica's proposals and
+ * granted queries, and captures and restores snapshots.
+ */
+public final class ApplyLane {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplyLane.class);
+    private static final long SLICE_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final long QUICK_NANOS = 500_000;
+
+    private final ReplicaContext context;
+    private final Replication replication;
+    private final ReplicatedState machine;
+    private final ReplyMemory replyMemory;
+    private final Sessions sessions;
+    private final Applier applier;
+    private final LogTail tail;
+    private final LocalRequests requests;
+    private final Reads reads;
+    private final SnapshotTrigger trigger;
+    private final Host host;
+    private final Callbacks callbacks;
+    private final Host.Lane lane;
+    private final Events events;
+
+    private final Histogram latency = new Histogram();
+    private final PriorityQueue<Granted> granted = new PriorityQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
+    private volatile long committed;
+    private volatile LogPosition applied = LogPosition.ZERO;
+    private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
+    private Optional<Waiting> toExecute = Optional.empty();
+
+    /** The members at the applied position. Empty if they are the founding ones. */
+    private Optional<Membership> members = Optional.empty();
+
+    /** Whether the last task was short. */
+    private volatile boolean isQuick = true;
+
+    private volatile long busySinceNanos = Long.MAX_VALUE;
+
+    private long timerAtNanos = Long.MAX_VALUE;
+    private boolean isReplyExpiryArmed;
+    private volatile boolean isPaused;
+    private volatile boolean closing;
+    private volatile boolean stopped;
+    private volatile boolean closed;
+
+    private record Granted(long atIndex, Queue<Reads.Read> queries) implements Comparable<Granted> {
+        @Override
+        public int compareTo(Granted other) {
+            return Long.compare(atIndex, other.atIndex);
+        }
+    }
+
+    private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
+
+    /** Receives the events of the apply lane. */
+    public interface Events {
+        /** The loop lane has something to send. */
+        void wake();
+
+        /**
+         * The state was captured at a position and must be written. The group had these members there.
+         */
+        void captured(
+                LogPosition at,
+                Membership members,
+                SnapshotTrigger.Kept kept,
+                SnapshotHeader header,
+                ReplicatedState.Snapshot state,
+                List<CompletableFuture<SnapshotMeta>> checkpoints);
+
+        /** Returns the members that formed the group. */
+        Membership founders();
+
+        /** Returns whether a peer is fetching the newest snapshot, which the next one would replace. */
+        boolean isSnapshotFetched();
+
+        /** Returns whether a peer is fetching or restoring a snapshot and will need the log after it. */
+        boolean isSnapshotServed();
+
+        /** A committed entry cannot be read. The state is intact. */
+        void unreadable(UncheckedIOException cause);
+
+        /** The replica must halt. */
+        void fault(Throwable cause);
+    }
+
+    public ApplyLane(
+            ReplicaContext context,
+            Replication replication,
+            LogTail tail,
+            LocalRequests requests,
+            SnapshotTrigger trigger,
+            Events events) {
+        this.context = context;
+        this.replication = replication;
+        machine = replication.state();
+        replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
+        sessions = new Sessions(replyMemory);
+        applier = new Applier(context, replication, requests, sessions, events::wake);
+        this.tail = tail;
+        this.requests = requests;
+        reads = requests.reads();
+        this.trigger = trigger;
+        host = context.host();
+        callbacks = context.callbacks();
+        lane = host.lane(context.name() + "-apply");
+        this.events = events;
+    }
+
+    /**
+     * Returns the position of the last applied entry. While large replies are delivered, the rest of that entry may be
+     * in progress; no query or snapshot runs before its end. Any thread.
+     */
+    public LogPosition applied() {
+        return applied;
+    }
+
+    public Replication replication() {
+        return replication;
+    }
+
+    /** Returns the version of the group at the applied position. Any thread. */
+    public Version version() {
+        return applier.version();
+    }
+
+    /** Returns the last identity in the log up to the applied position. Any thread. */
+    public GroupIdentity identity() {
+        return applier.identity();
+    }
+
+    /** Returns the number of sessions at the applied position. Any thread. */
+    public int sessionCount() {
+        return sessions.count();
+    }
+
+    /** Returns how long it took to apply each entry. Any thread. */
+    public Status.Latency latency() {
+        return latency.latency();
+    }
+
+    /** Returns whether the task in progress began before this time. Any thread. */
+    public boolean isBusySince(long nanos) {
+        return busySinceNanos < nanos;
+    }
+
+    /** Applies all entries up to this index. Loop lane. */
+    public void commit(long index) {
+        committed = index;
+        schedule();
+    }
+
+    /** Begins no further entries and queries until {@link #resume}. Snapshots are still captured and restored. */
+    public void pause() {
+        isPaused = true;
+    }
+
+    /** Runs the task when the work in progress has ended. Any thread. */
+    public void afterCurrentWork(Runnable task) {
+        handOver(task);
+    }
+
+    /** Continues after a pause. The applied entries are the committed ones. Loop lane. */
+    public void resume() {
+        committed = applied.index();
+        isPaused = false;
+        handOver(this::serveGranted);
+    }
+
+    /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
+    public void serve(long atIndex, List<Reads.Read> queries) {
+        Granted waiting = new Granted(atIndex, new ArrayDeque<>(queries));
+        handOver(() -> {
+            granted.add(waiting);
+            serveGranted();
+        });
+    }
+
+    /** Removes queries whose deadline passed while they waited for their index. Any thread. */
+    public void dropLate(long nowNanos) {
+        lane.execute(() -> granted.removeIf(waiting -> {
+            boolean isOver = waiting.queries().stream()
+                    .allMatch(read -> read.isLate(nowNanos) || read.future().isDone());
+            if (isOver) {
+                waiting.queries().forEach(reads::leave);
+            }
+            return isOver;
+        }));
+    }
+
+    /**
+     * Executes commands on the leader after the entry at {@code atIndex} is applied. A later call replaces a waiting
+     * one. Any thread.
+     */
+    public void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
+        handOver(() -> {
+            toExecute = Optional.of(new Waiting(atIndex, work, whenExecuted));
+            executeIfDue();
+        });
+    }
+
+    /** Captures a snapshot, as soon as at least one entry is applied. Any thread. */
+    public void checkpoint(CompletableFuture<SnapshotMeta> future) {
+        handOver(() -> {
+            checkpoints.add(future);
+            captureIfDue();
+        });
+    }
+
+    /**
+     * Submits a task that must run even if the lane is closing. If the lane drops it, the last task of the lane runs
+     * it, or the calling thread after the lane has ended.
+     */
+    private void handOver(Runnable task) {
+        handedOver.add(task);
+        submit(this::runHandedOver, false);
+        if (closed) {
+            runAfterClose();
+        }
+    }
+
+    private synchronized void runAfterClose() {
+        runHandedOver();
+    }
+
+    private void runHandedOver() {
+        for (Runnable task = handedOver.poll(); task != null; task = handedOver.poll()) {
+            task.run();
+            if (stopped) {
+                refuseAll();
+            }
+        }
+    }
+
+    /** Reports that the snapshot is durable, or that it has failed and must be taken again later. Any thread. */
+    public void captureFinished(Optional<SnapshotStore.Stored> durable) {
+        lane.execute(() -> {
+            if (durable.isPresent()) {
+                trigger.finished(durable.get().length(), host.nanoTime());
+            } else {
+                trigger.failed(host.nanoTime());
+            }
+            captureIfDue();
+        });
+    }
+
+    /**
+     * Starts the timer for the next snapshot. The timer holds only a weak reference, so that it does not keep the state
+     * machine of a closed replica in memory.
+     */
+    private void armInterval() {
+        long now = host.nanoTime();
+        boolean asked = !checkpoints.isEmpty();
+        long left = asked ? SnapshotTrigger.LOOK_AGAIN_NANOS : trigger.intervalLeftNanos(now);
+        if (!(asked || trigger.isArmed()) || now + left >= timerAtNanos) {
+            return;
+        }
+        timerAtNanos = now + left;
+        WeakReference<ApplyLane> self = new WeakReference<>(this);
+        lane.after(left, () -> {
+            ApplyLane live = self.get();
+            if (live != null && !live.stopped) {
+                live.timerAtNanos = Long.MAX_VALUE;
+                live.captureIfDue();
+            }
+        });
+    }
+
+    /** The log time of an idle group stands still, so a timer frees its stored replies for the other groups. */
+    private void armReplyExpiry() {
+        if (isReplyExpiryArmed || !replyMemory.isLarge()) {
+            return;
+        }
+        isReplyExpiryArmed = true;
+        long index = applied.index();
+        lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
+            isReplyExpiryArmed = false;
+            if (applied.index() == index) {
+                sessions.forgetReplies();
+            }
+            armReplyExpiry();
+        });
+    }
+
+    /**
+     * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done},
+     * or {@code lost} if the snapshot is damaged.
+     */
+    public void restore(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+        lane.execute(() -> {
+            if (stopped || closing) {
+                return;
+            }
+            try {
+                if (snapshot.meta().index() > applied.index()) {
+                    restoreNow(store, snapshot);
+                    applier.answerFromRestored();
+                    armReplyExpiry();
+                }
+                done.accept(snapshot.meta());
+                serveGranted();
+                executeIfDue();
+            } catch (IntactSnapshots.DamagedException e) {
+                LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
+                lost.run();
+            } catch (Throwable t) {
+                // The state may be half the old one and half the new one.
+                fail(t);
+            }
+        });
+    }
+
+    /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
+    public void restoreNow(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
+        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
+            SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
+            if (header == null) {
+                throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
+            }
+            applier.restore(header, snapshot.meta().index());
+            SnapshotCodec.readState(
+                    header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
+            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
+        }
+        members = Optional.of(snapshot.meta().membership());
+        applied = snapshot.meta().position();
+    }
+
+    /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
+    public void close() {
+        closing = true;
+        lane.execute(() -> {
+            stop();
+            replyMemory.close();
+            closed = true;
+            runAfterClose();
+        });
+        lane.close();
+    }
+
+    /** Stops applying entries and fails waiting queries, but does not end the lane. Any thread. */
+    public void halt() {
+        lane.execute(this::stop);
+    }
+
+    private void stop() {
+        stopped = true;
+        refuseAll();
+    }
+
+    private void refuseAll() {
+        granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
+        granted.clear();
+        checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
+        checkpoints.clear();
+    }
+
+    private void schedule() {
+        if (scheduled.compareAndSet(false, true)) {
+            submit(this::applyCommitted, !tail.isInMemory(applied.index() + 1));
+        }
+    }
+
+    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
+    private void submit(Runnable task, boolean readsDisk) {
+        Runnable timed = () -> {
+            long start = host.nanoTime();
+            busySinceNanos = start;
+            task.run();
+            busySinceNanos = Long.MAX_VALUE;
+            isQuick = host.nanoTime() - start < QUICK_NANOS;
+        };
+        if (isQuick && !readsDisk) {
+            lane.execute(timed);
+        } else {
+            lane.defer(timed);
+        }
+    }
+
+    private void applyCommitted() {
+        scheduled.set(false);
+        if (stopped || closing || isPaused) {
+            return;
+        }
+        try {
+            List<Entry> entries;
+            try {
+                entries = tail.entries(applied.index() + 1, committed + 1, SLICE_BYTES);
+            } catch (UncheckedIOException e) {
+                events.unreadable(e);
+                return;
+            }
+            for (Entry entry : entries) {
+                if (closing) {
+                    return;
+                }
+                apply(entry);
+            }
+            serveGranted();
+            executeIfDue();
+            captureIfDue();
+            armReplyExpiry();
+        } catch (Throwable t) {
+            fail(t);
+            return;
+        }
+        if (applied.index() < committed) {
+            schedule();
+        }
+    }
+
+    private void apply(Entry entry) throws MalformedFrameException {
+        if (entry.index() != applied.index() + 1) {
+            throw new InvariantViolation(
+                    "entry " + entry.index() + " cannot be applied after entry " + applied.index());
+        }
+        LogPosition position = new LogPosition(entry.index(), entry.epoch());
+        if (entry.kind() == Entry.Kind.OMITTED) {
+            applier.skip(entry);
+        }
+        if (entry.kind() == Entry.Kind.COMMANDS) {
+            long start = host.nanoTime();
+            requests.batch(() -> applier.apply(entry, () -> applied = position));
+            latency.recordNanos(host.nanoTime() - start);
+        }
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
+            members = Optional.of(MembershipCodec.after(members(), entry.payload()));
+        }
+        applied = position;
+        trigger.applied(entry.index(), entry.size());
+    }
+
+    private Membership members() {
+        return members.orElseGet(events::founders);
+    }
+
+    private void executeIfDue() {
+        if (stopped || closing || toExecute.isEmpty() || toExecute.get().atIndex() > applied.index()) {
+            return;
+        }
+        Waiting waiting = toExecute.get();
+        toExecute = Optional.empty();
+        PreparedEntry prepared;
+        try {
+            prepared = applier.execute(waiting.work());
+        } catch (Throwable t) {
+            fail(t);
+            return;
+        }
+        waiting.whenExecuted().accept(prepared);
+    }
+
+    private void serveGranted() {
+        if (isPaused) {
+            return;
+        }
+        while (!granted.isEmpty() && granted.peek().atIndex() <= applied.index()) {
+            Queue<Reads.Read> queries = granted.remove().queries();
+            requests.batch(() -> {
+                // A future keeps its answer in memory, so each leaves the queue before the next is answered.
+                for (Reads.Read read = queries.poll(); read != null; read = queries.poll()) {
+                    answer(read);
+                }
+            });
+        }
+    }
+
+    private void answer(Reads.Read read) {
+        if (stopped || closing) {
+            refuse(read);
+            return;
+        }
+        reads.leave(read);
+        if (read.future().isDone()) {
+            return;
+        }
+        Bytes reply;
+        try {
+            reply = read.runOn(machine);
+        } catch (Throwable t) {
+            Surroundings.isolate(() -> read.future().completeExceptionally(t));
+            return;
+        }
+        Surroundings.isolate(() -> read.future().complete(reply));
+    }
+
+    private void refuse(Reads.Read read) {
+        reads.leave(read);
+        callbacks.fail(read.future(), ReplicaContext.closedFault());
+    }
+
+    private void captureIfDue() {
+        if (stopped || closing || applied.index() == 0) {
+            return;
+        }
+        boolean asked = !checkpoints.isEmpty();
+        boolean isServed = events.isSnapshotServed();
+        boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
+        boolean isOverdue = trigger.isOverdue();
+        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, host.nanoTime())) {
+            if (isServed && isOverdue) {
+                LOG.warn(
+                        "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
+                                + "needs another one; if this repeats, raise catchUpBytesMax",
+                        context.name());
+            }
+            capture();
+        }
+        armInterval();
+    }
+
+    /**
+     * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
+     * continues.
+     */
+    private void capture() {
+        List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
+        checkpoints.clear();
+        SnapshotHeader header;
+        ReplicatedState.Snapshot state;
+        try {
+            header = applier.capture().toBuilder().setLogBytes(trigger.bytes()).build();
+            state = machine.snapshot();
+        } catch (Throwable t) {
+            trigger.failed(host.nanoTime());
+            LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
+            waiting.forEach(future -> callbacks.fail(future, t));
+            return;
+        }
+        events.captured(applied, members(), trigger.kept(), header, state, waiting);
+    }
+
+    private void fail(Throwable cause) {
+        stop();
+        events.fault(cause);
+    }
+}

@@ -1,0 +1,523 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.log;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.Membership;
+import io.consenso.Membership.Member;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.Version;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.proto.Continuation;
+import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.PeerStorage;
+import io.consenso.runtime.proto.RuntimeState;
+import io.consenso.spi.Log;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The stored hard state of a replica: the engine's hard state, the configuration of the group, and the storage id of
+ * each peer. It is one record, so that it is written in the same batch as log entries. Loop lane only.
+ */
+public final class StoredState {
+    private static final int DESCRIPTION_LENGTH_MAX = 4_000;
+
+    private final String engineName;
+    private final WriteCounts counts;
+    private final boolean isRestored;
+    private Optional<Continuation> restore = Optional.empty();
+    private long groupId;
+    private long storageId;
+    private Optional<Bytes> engine;
+    private Optional<GroupConfig> group;
+    private final Map<PeerId, PeerStorage> peers = new TreeMap<>();
+    private final Set<Long> replaced = new TreeSet<>();
+
+    /** The storage ids of processes that are not members according to this log. Not stored. */
+    private final Map<PeerId, Long> met = new HashMap<>();
+
+    /** The storage ids with which the engine exchanges messages of removed members. Not stored. */
+    private final Map<PeerId, Long> removed = new HashMap<>();
+
+    private boolean isOfWitness;
+    private boolean hasJoined;
+    private Optional<Membership> membership = Optional.empty();
+    private volatile boolean isListed;
+    private boolean mayLead;
+    private Version version;
+    private boolean changed;
+
+    /** The encoded fields that an append does not change. Multi-Paxos has a new hard state with each append. */
+    private ByteString cachedFields = ByteString.EMPTY;
+
+    /**
+     * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log.
+     *
+     * @param storageId the id of this storage; the stored state contains another one if this replica has continued the
+     *     group alone
+     */
+    public StoredState(Optional<Bytes> stored, long storageId, String engineName) throws IOException {
+        this.engineName = engineName;
+        try {
+            RuntimeState state = stored.isPresent()
+                    ? RuntimeState.parseFrom(stored.get().toArray())
+                    : RuntimeState.getDefaultInstance();
+            engine =
+                    state.hasEngine() ? Optional.of(Bytes.wrap(state.getEngine().toByteArray())) : Optional.empty();
+            for (PeerStorage peer : state.getPeersList()) {
+                peers.put(peerOf(peer), peer);
+            }
+            replaced.addAll(state.getReplacedStorageIdsList());
+            this.storageId = state.getStorageId() == 0 ? storageId : state.getStorageId();
+            requireSameEngine(state.getEngineName());
+            version = EntryCodec.fromProto(state.getVersion());
+            counts = new WriteCounts(state);
+            isRestored = state.getRestored();
+            groupId = state.getGroupId();
+            hasJoined = state.getJoined();
+            isOfWitness = state.getWitness();
+            group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
+        }
+    }
+
+    /** Returns the hard state of a replica that has no data, and is another storage than its node for its peers. */
+    public static Bytes emptyWithId(long storageId) {
+        return Bytes.wrap(
+                RuntimeState.newBuilder().setStorageId(storageId).build().toByteArray());
+    }
+
+    private static PeerId peerOf(PeerStorage stored) throws IOException {
+        try {
+            return PeerId.of(stored.getPeer());
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the group's hard state contains an invalid peer id; the storage is damaged", e);
+        }
+    }
+
+    private void requireSameEngine(String writer) {
+        if (!writer.isEmpty() && !writer.equals(engineName)) {
+            throw new IllegalArgumentException("the log was written by the engine " + writer + " and cannot be read by "
+                    + engineName + "; start the replica with " + writer + ", or with an empty storage in a new group");
+        }
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if this is the storage of a witness and the replica is none. As a full member,
+     * it would confirm commands that it does not have.
+     */
+    public void requireCommands(boolean isWitness) {
+        if (isOfWitness && !isWitness) {
+            throw new IllegalArgumentException("this storage belongs to a witness and lacks the commands of the group; "
+                    + "start the replica with witnesses, or with an empty storage and join");
+        }
+        isOfWitness = isWitness;
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if this storage contains a backup, and the replica was not started as the
+     * only voter. Other founders would lack the backup and could elect a leader without it.
+     */
+    public void requireRestored(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+        if (isRestored && ofSnapshot.isEmpty()) {
+            throw new IllegalArgumentException("the backup was not restored completely; restore it again");
+        }
+        if (isRestored && !ofSnapshot.equals(founders)) {
+            throw new IllegalArgumentException(
+                    "this storage contains a backup; start the replica as the only voter, then add the others");
+        }
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} if this storage has votes but no configuration of the group, and the
+     * replica was started with other voters than the storage names. A directory of format 1 is like this until its
+     * voters have formed the group again. Other voters could form it without some of the committed entries.
+     */
+    public void requireFormerVoters(ReplicaContext context, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
+        if (group.isPresent() || engine.isEmpty()) {
+            return;
+        }
+        Set<PeerId> known = new TreeSet<>(peers.keySet());
+        known.add(context.self());
+        boolean fits = ofSnapshot.isPresent()
+                ? founders.equals(ofSnapshot)
+                : founders.filter(given -> fits(given, known, context.formWithout()))
+                        .isPresent();
+        if (!fits) {
+            throw new IllegalArgumentException("this storage has data of a group with the voters "
+                    + (ofSnapshot.isPresent() ? ofSnapshot.get().voters() : known)
+                    + "; start the replica with the same voters as before, and change the members afterwards"
+                    + (ofSnapshot.isPresent() ? "" : ". If this list is wrong, name the difference in formWithout"));
+        }
+    }
+
+    /**
+     * The known peers lack a voter that was never reached, and include any other process that has sent a frame. The
+     * operator must confirm each difference. Without one known peer, old and new majorities still overlap.
+     */
+    private static boolean fits(Membership given, Set<PeerId> known, Set<PeerId> confirmed) {
+        List<PeerId> added =
+                given.voters().stream().filter(peer -> !known.contains(peer)).toList();
+        List<PeerId> dropped =
+                known.stream().filter(peer -> !given.contains(peer)).toList();
+        return given.witnesses().isEmpty()
+                && confirmed.containsAll(added)
+                && confirmed.containsAll(dropped)
+                && dropped.size() <= 1;
+    }
+
+    public boolean isOfWitness() {
+        return isOfWitness;
+    }
+
+    /** Returns text that is safe to show, because the configuration may come from a peer or a backup. */
+    public static String describe(GroupConfig config) {
+        String witnesses = config.getWitnessesCount() == 0 ? "" : " with the witnesses " + config.getWitnessesList();
+        String formed = config.getVotersList() + witnesses + " (" + config.getSettings() + ")";
+        String whole = Stream.concat(
+                        Stream.of(formed),
+                        config.getContinuationsList().stream().map(StoredState::describe))
+                .collect(Collectors.joining(", "));
+        return ForeignText.line(whole, DESCRIPTION_LENGTH_MAX);
+    }
+
+    /** Returns a description of each time that the group was restored, or continued with one replica. */
+    public List<String> continuations() {
+        return group.stream()
+                .flatMap(config -> config.getContinuationsList().stream())
+                .map(continuation -> ForeignText.line(describe(continuation)))
+                .toList();
+    }
+
+    private static String describe(Continuation continuation) {
+        if (continuation.getOfBackup()) {
+            return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
+                    + " at " + Instant.ofEpochMilli(continuation.getTimeMillis());
+        }
+        return "continued by " + continuation.getReplica() + " alone after entry " + continuation.getLastIndex()
+                + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
+                + Instant.ofEpochMilli(continuation.getTimeMillis());
+    }
+
+    /** Returns the highest version of the group that this replica has recorded. */
+    public Version version() {
+        return version;
+    }
+
+    /** Records the version of the group. Stored with the next write. */
+    public void raise(Version to) {
+        if (!version.includes(to)) {
+            version = to;
+            changed = true;
+        }
+    }
+
+    /** Returns the id of the group, or 0 if this replica has not recorded it. */
+    public long groupId() {
+        return groupId;
+    }
+
+    /** Records the id of the group. Stored with the next write. */
+    public void identify(long id) {
+        changed |= id != groupId;
+        groupId = id;
+    }
+
+    /** If this storage contains a backup up to this index, begins a new history when the group is formed. */
+    public void beginHistoryIfRestored(ReplicaContext context, long lastIndex) {
+        if (isRestored) {
+            storageId = context.host().random().nextLong() | 1;
+            restore = Optional.of(Continuation.newBuilder()
+                    .setReplica(context.self().value())
+                    .setStorageId(storageId)
+                    .setLastIndex(lastIndex)
+                    .setAuthor("a restore")
+                    .setTimeMillis(context.host().wallMillis())
+                    .setOfBackup(true)
+                    .build());
+        }
+    }
+
+    /** Returns the storage id of this replica in the group. */
+    public long storageId() {
+        return storageId;
+    }
+
+    /** Returns the hard state that the engine has written last. */
+    public Optional<Bytes> engine() {
+        return engine;
+    }
+
+    /** Returns whether this replica is a member of the group. */
+    public boolean isMember() {
+        return group.isPresent();
+    }
+
+    /**
+     * Returns the founding members, if this replica belongs to the group. If this storage was added later, it is not one
+     * of them, even if one has the same name. See {@link #isSelf}.
+     */
+    public Optional<Membership> founders() {
+        return group.map(GroupSetup::foundersOf);
+    }
+
+    /**
+     * Makes this replica a member of the group. Stored with the next write, so before any promise of the engine is
+     * sent.
+     *
+     * @param exists whether the group existed before, so that the log will say when this replica may vote
+     */
+    public void join(GroupConfig config, boolean exists) {
+        group = Optional.of(
+                restore.map(begun -> config.toBuilder().addContinuations(begun).build())
+                        .orElse(config));
+        hasJoined = exists;
+        // If this replica has lost the storage of a founder, it is not that founder any more.
+        if (exists) {
+            isListed = false;
+            mayLead = false;
+        }
+        changed = true;
+    }
+
+    /** Returns the configuration of the group, if this replica is a member. */
+    public Optional<GroupConfig> group() {
+        return group;
+    }
+
+    /**
+     * Sets the members according to the log. The log says which storage each member has. It does not say so for the
+     * founding members before the first change, so their ids are learned when the group is formed.
+     */
+    public void follow(PeerId self, Membership members) {
+        membership.ifPresent(before ->
+                before.members().keySet().forEach(peer -> storageOf(peer).ifPresent(id -> removed.put(peer, id))));
+        removed.keySet().removeAll(members.members().keySet());
+        if (membership.isPresent()) {
+            counts.retain(members);
+            // A replica whose snapshot is lost must still know that it has peers.
+            for (PeerId peer : members.members().keySet()) {
+                boolean isFounder =
+                        group.isEmpty() || group.get().getVotersList().contains(peer.value());
+                changed |= !isFounder && !peer.equals(self) && counts.expect(peer);
+            }
+        }
+        membership = Optional.of(members);
+        isListed = members.contains(self) && isSelf(members.member(self));
+    }
+
+    /** Sets the role in the protocol. A removed replica may still campaign or lead. */
+    public void follow(Role role) {
+        mayLead = role != Role.LEARNER && role != Role.WITNESS;
+    }
+
+    /**
+     * Returns whether the member with this replica's name is this replica. A replica that was added with a new storage
+     * also receives older memberships, which contain its lost storage.
+     */
+    public boolean isSelf(Member member) {
+        long inLog = member.storageId();
+        return inLog == 0 ? !hasJoined : inLog == storageId || replaced.contains(inLog);
+    }
+
+    /** Returns the known storage id of the peer. */
+    public OptionalLong storageOf(PeerId peer) {
+        if (!isListed(peer)) {
+            Long seen = met.get(peer);
+            return seen == null ? OptionalLong.empty() : OptionalLong.of(seen);
+        }
+        PeerStorage known = peers.get(peer);
+        long inLog = membership.map(members -> members.member(peer).storageId()).orElse(0L);
+        if (inLog != 0 && (known == null || !known.getLostStorageIdsList().contains(inLog))) {
+            return OptionalLong.of(inLog);
+        }
+        return known == null ? OptionalLong.empty() : OptionalLong.of(known.getStorageId());
+    }
+
+    /**
+     * Returns whether the log says which storage of the peer counts. It always does for a replica that may count votes.
+     * Only a replica that waits to be added must accept any storage, because its leader may be newer than its log.
+     */
+    public boolean isListed(PeerId peer) {
+        return (isListed || mayLead)
+                && membership.isPresent()
+                && membership.get().contains(peer);
+    }
+
+    /** Returns the members according to the log, and the other given processes. */
+    public Set<PeerId> peersWith(Set<PeerId> others) {
+        Set<PeerId> all = new TreeSet<>(others);
+        membership.ifPresent(members -> all.addAll(members.members().keySet()));
+        return all;
+    }
+
+    /** Returns the index of the log entry that set the members; 0 for the founding ones. */
+    public long membershipIndex() {
+        return membership.map(Membership::index).orElse(0L);
+    }
+
+    /**
+     * Returns whether the log contains this replica. False until a new member has received enough of it. Any thread.
+     */
+    public boolean isListed() {
+        return isListed;
+    }
+
+    /** Forgets the storage of a process that is not a member, because it may have a new one. */
+    public void forget(PeerId peer) {
+        met.remove(peer);
+    }
+
+    /** Returns the known storage id of the peer, or {@link Envelope#ANY_STORAGE} if there is none. */
+    public long addressOf(PeerId peer) {
+        return storageOf(peer).orElse(Envelope.ANY_STORAGE);
+    }
+
+    /**
+     * Returns which storage of the peer may receive messages of the engine. The engine still sends messages to removed
+     * members for some time. They are not for a new storage, which may already wait to be added under the same name.
+     */
+    long engineAddressOf(PeerId peer) {
+        Long left = removed.get(peer);
+        return left == null ? addressOf(peer) : left;
+    }
+
+    /**
+     * Adds the storage id of a member, unless one is known already. Stored with the next write. For other processes, the
+     * newest id counts.
+     */
+    public void learn(PeerId peer, long storageId) {
+        if (!isListed(peer)) {
+            met.put(peer, storageId);
+        } else if (storageOf(peer).isEmpty()) {
+            put(PeerStorage.newBuilder().setPeer(peer.value()).setStorageId(storageId));
+        }
+    }
+
+    /**
+     * Records which storage of a removed member has sent a message of the engine. The member may have returned with a new
+     * storage, and may even lead, before this log says so. Then that storage must receive the answers.
+     */
+    public void heardRemoved(PeerId peer, long storageId) {
+        removed.replace(peer, storageId);
+    }
+
+    /**
+     * Replaces the lost storage of a peer. Returns false if {@code lostId} is not the known storage id, or if the new
+     * storage is itself known to be lost. Stored with the next write.
+     */
+    public boolean replace(PeerId peer, long lostId, long storageId) {
+        PeerStorage known = peers.getOrDefault(
+                peer, PeerStorage.newBuilder().setPeer(peer.value()).build());
+        if (!storageOf(peer).equals(OptionalLong.of(lostId))
+                || known.getLostStorageIdsList().contains(storageId)) {
+            return false;
+        }
+        put(known.toBuilder().addLostStorageIds(lostId).setStorageId(storageId));
+        return true;
+    }
+
+    /**
+     * Records that this storage replaces a lost one of this replica, as the operator has confirmed. Stored with the
+     * next write.
+     */
+    public void addReplaced(long lostId) {
+        changed |= replaced.add(lostId);
+    }
+
+    /** Returns whether the operator has confirmed that this storage replaces the lost one. */
+    public boolean hasReplaced(long lostId) {
+        return replaced.contains(lostId);
+    }
+
+    private void put(PeerStorage.Builder peer) {
+        peers.put(PeerId.of(peer.getPeer()), peer.build());
+        changed = true;
+    }
+
+    /**
+     * Returns the engine's batch with the hard state of a group that this replica continues alone. The new storage id and
+     * the new configuration separate it from the former members, which may return.
+     */
+    public Log.Batch continueAlone(Log.Batch batch, Continuation continuation) {
+        replaced.add(storageId);
+        storageId = continuation.getStorageId();
+        peers.clear();
+        group = group.map(
+                config -> config.toBuilder().addContinuations(continuation).build());
+        changed = true;
+        return toStored(batch);
+    }
+
+    public WriteCounts counts() {
+        return counts;
+    }
+
+    /** Counts a change of a log that ends at this index. Call it before {@link #toStored}. */
+    void count(Log.Batch change, long lastIndex) {
+        changed |= counts.count(change, lastIndex);
+    }
+
+    /** Returns a write after which this storage is not a member any more. It can be added again under the new id. */
+    Log.Batch withNewId(long newId) {
+        storageId = newId;
+        hasJoined = true;
+        replaced.clear();
+        changed = true;
+        return toStored(Log.Batch.EMPTY);
+    }
+
+    /** Returns the engine's batch with the encoded hard state, including all changes since the last call. */
+    Log.Batch toStored(Log.Batch batch) {
+        if (batch.hardState().isEmpty() && !changed) {
+            return batch;
+        }
+        batch.hardState().ifPresent(state -> engine = Optional.of(state));
+        if (changed || batch.entries().isEmpty() || cachedFields.isEmpty()) {
+            cachedFields = encodeCachedFields();
+            changed = false;
+        }
+        RuntimeState.Builder state = RuntimeState.newBuilder().setWriteOffset(counts.countHardState());
+        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));
+        // Two encoded messages together are one message with the fields of both.
+        byte[] encoded = cachedFields.concat(state.build().toByteString()).toByteArray();
+        return new Log.Batch(
+                Optional.of(Bytes.wrap(encoded)), batch.truncateFrom(), batch.entries(), batch.compactTo());
+    }
+
+    private ByteString encodeCachedFields() {
+        RuntimeState.Builder state = RuntimeState.newBuilder();
+        state.setEngineName(engineName);
+        state.addAllPeers(peers.values());
+        state.addAllReplacedStorageIds(replaced);
+        counts.writeTo(state);
+        state.setJoined(hasJoined);
+        state.setGroupId(groupId);
+        state.setWitness(isOfWitness);
+        if (!version.equals(Version.FIRST)) {
+            state.setVersion(EntryCodec.toProto(version));
+        }
+        state.setStorageId(storageId);
+        group.ifPresent(state::setGroup);
+        return state.build().toByteString();
+    }
+}

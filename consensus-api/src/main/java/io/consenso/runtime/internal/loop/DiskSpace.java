@@ -1,0 +1,127 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.LogLane;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Entry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides what a replica does while disks are nearly full. Each frame of the engine says whether its sender has space.
+ * A leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
+ * Loop lane only, except {@link #refusal}.
+ */
+final class DiskSpace {
+    /** The sender has too little space. */
+    private static final int LOW = 1;
+
+    /** The sender leads, and too few voters have space. */
+    private static final int REFUSING = 2;
+
+    private static final long HAND_OVER_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final PeerId self;
+    private final LogLane disk;
+    private final EngineFactory<?> protocol;
+
+    /** The last flags of each peer that is connected. */
+    private final Map<PeerId, Byte> flags = new HashMap<>();
+
+    private boolean isReported;
+    private boolean isRefusing;
+    private long handOverAtNanos = Long.MIN_VALUE;
+    private int handOvers;
+    private volatile Optional<String> refusal = Optional.empty();
+
+    DiskSpace(ReplicaContext context, EngineFactory<?> protocol) {
+        self = context.self();
+        disk = context.node().log();
+        this.protocol = protocol;
+    }
+
+    /** Returns the flags for the next frames. */
+    byte flags() {
+        return (byte) ((disk.isLow() ? LOW : 0) | (isRefusing ? REFUSING : 0));
+    }
+
+    void heard(PeerId peer, byte reported) {
+        flags.put(peer, reported);
+        isReported |= reported != 0;
+    }
+
+    void disconnected(PeerId peer) {
+        flags.remove(peer);
+    }
+
+    boolean isEnoughEverywhere() {
+        return !isReported && !disk.isLow();
+    }
+
+    boolean isLow(PeerId peer) {
+        return peer.equals(self) ? disk.isLow() : has(peer, LOW);
+    }
+
+    private boolean has(PeerId peer, int flag) {
+        return (flags.getOrDefault(peer, (byte) 0) & flag) != 0;
+    }
+
+    /** Returns why this replica refuses new commands, if it does. Any thread. */
+    Optional<String> refusal() {
+        return refusal;
+    }
+
+    /** Returns whether this leader may append commands. */
+    boolean allowsCommands() {
+        return !isRefusing && !disk.isFull();
+    }
+
+    /** Returns whether a message with these entries must be dropped. */
+    boolean drops(List<Entry> entries) {
+        return disk.isFull()
+                && entries.stream()
+                        .anyMatch(entry -> entry.kind() == Entry.Kind.COMMANDS || entry.kind() == Entry.Kind.OMITTED);
+    }
+
+    /** Decides whether commands are refused, and hands over if that helps. */
+    void update(Engine<?> engine, Progress progress, long nowNanos) {
+        if (isEnoughEverywhere() && refusal.isEmpty()) {
+            return;
+        }
+        isReported = flags.values().stream().anyMatch(reported -> reported != 0);
+        Membership members = progress.membership();
+        List<PeerId> low = members.voters().stream().filter(this::isLow).toList();
+        List<PeerId> usable = members.voters().stream()
+                .filter(voter -> !low.contains(voter) && (voter.equals(self) || flags.containsKey(voter)))
+                .toList();
+        boolean isLeader = progress.role() == Role.LEADER;
+        isRefusing = isLeader && !low.isEmpty() && usable.size() < protocol.writeQuorum(members);
+        refusal = refusal(progress, low);
+        if (isLeader && low.contains(self) && !isRefusing && nowNanos >= handOverAtNanos) {
+            handOverAtNanos = nowNanos + HAND_OVER_PAUSE_NANOS;
+            engine.transferLeadership(usable.get(handOvers++ % usable.size()));
+        }
+    }
+
+    private Optional<String> refusal(Progress progress, List<PeerId> low) {
+        if (isRefusing) {
+            return Optional.of("the disks of " + low + " are nearly full; free some space there");
+        }
+        return progress.leader()
+                .filter(leader -> has(leader, REFUSING))
+                .map(leader -> "the disks of too many voters are nearly full; the leader " + leader + " knows which")
+                .or(() -> disk.isLow()
+                        ? Optional.of("the disk of " + self + " is nearly full; free some space or use another replica")
+                        : Optional.empty());
+    }
+}

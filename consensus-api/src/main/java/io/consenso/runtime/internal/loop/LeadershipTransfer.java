@@ -1,0 +1,194 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Hands leadership over: when the application requests it, when a preferred leader is available, and before this
+ * replica stops. Loop lane only, except {@link #request} and {@link #resign}.
+ */
+final class LeadershipTransfer {
+    /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
+    private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final ReplicaContext context;
+    private final DiskSpace space;
+    /** The preferred leaders that have sent a frame since their last turn. */
+    private final Set<PeerId> untried = new HashSet<>();
+
+    private final CompletableFuture<Void> resigned = new CompletableFuture<>();
+
+    // Guarded by this.
+    private final List<Request> requests = new ArrayList<>();
+    private boolean isResigning;
+    private Optional<ConsensusException.Halted> closed = Optional.empty();
+
+    private boolean hasResigned;
+    private boolean hasResignedAsLeader;
+    private long preferenceAt;
+    private int preferencesTried;
+
+    private static final class Request {
+        private final PeerId to;
+        private final CompletableFuture<Void> future;
+        private final long deadlineNanos;
+        private boolean isStarted;
+        private boolean isInProgress;
+
+        private Request(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+            this.to = to;
+            this.future = future;
+            this.deadlineNanos = deadlineNanos;
+        }
+    }
+
+    LeadershipTransfer(ReplicaContext context, DiskSpace space) {
+        this.context = context;
+        this.space = space;
+        preferenceAt = context.host().nanoTime() + PREFERENCE_NANOS;
+    }
+
+    /** Adds a request of the application. Any thread. Throws if this replica has stopped. */
+    synchronized void request(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+        if (closed.isPresent()) {
+            throw closed.get();
+        }
+        requests.add(new Request(to, future, deadlineNanos));
+    }
+
+    /**
+     * Hands over to any voter. The future completes when another replica leads, or when none can take over. Any thread.
+     */
+    synchronized CompletableFuture<Void> resign() {
+        isResigning = true;
+        return resigned;
+    }
+
+    synchronized boolean isResigning() {
+        return isResigning;
+    }
+
+    synchronized boolean isIdle() {
+        return requests.isEmpty() && !isResigning;
+    }
+
+    /** Starts what was requested since the last poll. Call it after new proposals, because the engine refuses them now. */
+    synchronized void start(Engine<?> engine, Progress progress, long nowNanos) {
+        for (Request request : requests) {
+            if (!request.isStarted) {
+                request.isStarted = true;
+                engine.transferLeadership(request.to);
+            }
+        }
+        if (isResigning && !hasResigned) {
+            hasResigned = true;
+            hasResignedAsLeader = progress.role() == Role.LEADER;
+            engine.resign();
+        }
+        if (progress.role() != Role.LEADER) {
+            preferenceAt = nowNanos + PREFERENCE_NANOS;
+            untried.clear();
+        } else if (nowNanos - preferenceAt >= 0) {
+            preferenceAt = nowNanos + PREFERENCE_NANOS;
+            tryPreferred(engine);
+        }
+    }
+
+    /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
+    /** Records a frame of a peer. If it is the preferred leader, it gets its turn also in a group that then sleeps. */
+    void heard(PeerId peer) {
+        List<PeerId> order = context.options().preferredLeaders();
+        int place = order.indexOf(peer);
+        if (place >= 0 && !order.subList(0, place).contains(context.self())) {
+            untried.add(peer);
+        }
+    }
+
+    /** Returns when {@link #start} must be called again for a preferred leader. */
+    long wakeAt() {
+        return untried.isEmpty() ? Long.MAX_VALUE : preferenceAt;
+    }
+
+    private void tryPreferred(Engine<?> engine) {
+        List<PeerId> order = context.options().preferredLeaders();
+        int better = order.contains(context.self()) ? order.indexOf(context.self()) : order.size();
+        if (better > 0) {
+            PeerId preferred = order.get(preferencesTried++ % better);
+            untried.remove(preferred);
+            if (!space.isLow(preferred)) {
+                engine.transferLeadership(preferred);
+            }
+        }
+    }
+
+    /** Completes the requests that the last poll has decided. */
+    void follow(Progress progress, long nowNanos) {
+        boolean isLeader = progress.role() == Role.LEADER;
+        boolean isHandingOver =
+                isLeader ? progress.successor().isPresent() : progress.leader().isEmpty();
+        if (hasResigned && !(hasResignedAsLeader && isHandingOver)) {
+            resigned.complete(null);
+        }
+        synchronized (this) {
+            requests.removeIf(request -> request.isStarted && isDecided(request, progress, nowNanos));
+        }
+    }
+
+    private boolean isDecided(Request request, Progress progress, long nowNanos) {
+        if (progress.leader().equals(Optional.of(request.to))) {
+            context.callbacks().complete(() -> request.future.complete(null));
+            return true;
+        }
+        boolean isInProgress = progress.successor().equals(Optional.of(request.to))
+                || (request.isInProgress && progress.leader().isEmpty());
+        if (isInProgress && nowNanos - request.deadlineNanos < 0) {
+            request.isInProgress = true;
+            return false;
+        }
+        context.callbacks()
+                .fail(request.future, new ConsensusException.NotLeader(reason(request, progress), progress.leader()));
+        return true;
+    }
+
+    private String reason(Request request, Progress progress) {
+        if (progress.role() != Role.LEADER) {
+            return request.isInProgress
+                    ? request.to + " has not won the election"
+                    : "only the leader can hand over, and " + context.self() + " does not lead";
+        }
+        if (!progress.membership().isVoter(request.to)) {
+            return request.to + " is not a voter of this group";
+        }
+        return progress.successor()
+                .map(other -> context.self() + " already hands over to " + other)
+                .orElse(
+                        request.isInProgress
+                                ? request.to + " has not taken over in time"
+                                : request.to + " cannot lead now: it does not answer, or its log is far behind");
+    }
+
+    /** Fails all requests and refuses new ones. */
+    void close(ConsensusException.Halted reason) {
+        List<Request> open;
+        synchronized (this) {
+            closed = Optional.of(reason);
+            open = List.copyOf(requests);
+            requests.clear();
+        }
+        open.forEach(request -> context.callbacks().fail(request.future, reason));
+        resigned.complete(null);
+    }
+}

@@ -1,0 +1,952 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.GroupIdentity;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.Version;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.DiskLag;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.log.ReadAhead;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.member.IdentityProposal;
+import io.consenso.runtime.internal.member.MembershipRequests;
+import io.consenso.runtime.internal.member.VersionAgreement;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.repair.IdleEngine;
+import io.consenso.runtime.internal.repair.Repair;
+import io.consenso.runtime.internal.repair.SnapshotDemand;
+import io.consenso.runtime.internal.repair.SnapshotSearch;
+import io.consenso.runtime.internal.repair.SnapshotSupplier;
+import io.consenso.runtime.internal.repair.StoredDamage;
+import io.consenso.runtime.internal.request.Forwarder;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.PreparedEntry;
+import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.Block;
+import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.runtime.proto.StorageMismatch;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
+import io.consenso.spi.Log;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the engine. Each run on the loop lane takes the inputs that have arrived, passes them to the engine, polls it
+ * once, and processes the result: messages, log writes, committed entries and granted reads.
+ *
+ * @param <M> the engine's message type
+ */
+public final class ReplicaLoop<M> implements Transport.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
+
+    /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
+    private static final long CHANGE_CHECK_NANOS = Duration.ofMillis(20).toNanos();
+
+    private final ReplicaContext context;
+    private final GroupSetup<M> setup;
+    private final EngineFactory.Codec<M> codec;
+    private final Host.Lane lane;
+    private final ReplicaLog log;
+    private final LocalRequests requests;
+    private final FrameSender frames;
+    private final CommitNotices<M> notices;
+    private final ApplyLane apply;
+    private final Snapshots snapshots;
+    private final Ordering ordering;
+    private final Forwarder forwarder;
+    private final GroupFormation formation;
+    private final LeadershipTransfer transfer;
+    private final VersionAgreement versions;
+    private final IdentityProposal identity;
+    private final MembershipRequests changes;
+    private final EngineClock clock;
+    private final Sleep sleep;
+    private final DiskSpace space;
+    private final DiskLag lag;
+    private final StopNotices stops;
+    private final SnapshotDemand demand;
+    private final SnapshotSupplier supplier;
+    private final StoredDamage damage;
+    private final Inbox inbox;
+    private final LogMemory memory;
+    private final ReadAhead readAhead;
+
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicLong framesDropped = new AtomicLong();
+    private Optional<SnapshotMeta> restored;
+    private Engine<M> engine;
+
+    /** The engine while damage is repaired. */
+    private volatile @Nullable Repair<M> repair;
+
+    /** Whether the result of a poll is only partly processed. */
+    private boolean isProcessing;
+
+    private volatile Optional<Membership> founders;
+    private volatile Progress progress;
+    private final Runnable running = this::run;
+    private final Runnable halting = this::finishHalt;
+    private volatile boolean stopped;
+    private volatile @Nullable Throwable fault;
+    private boolean ended;
+    private long timerAtNanos = Long.MAX_VALUE;
+    private long handedToApply;
+    private boolean awaitsIdentity;
+
+    /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
+    private long inheritedTo;
+
+    /** The size of the entries received since the last poll. {@link LogTail} does not count them yet. */
+    private long entryBytesReceived;
+
+    /**
+     * @param restored the snapshot that the state machine has restored
+     * @throws IOException if the storage has damage that cannot be repaired
+     */
+    public ReplicaLoop(
+            ReplicaContext context,
+            GroupSetup<M> setup,
+            ReplicaLog log,
+            LocalRequests requests,
+            FrameSender frames,
+            ApplyLane apply,
+            Snapshots snapshots,
+            Optional<SnapshotMeta> restored)
+            throws IOException {
+        this.context = context;
+        this.setup = setup;
+        this.log = log;
+        this.requests = requests;
+        this.frames = frames;
+        this.apply = apply;
+        this.snapshots = snapshots;
+        this.restored = restored;
+        codec = setup.engine().codec();
+        notices = new CommitNotices<>(setup.engine(), frames);
+        lane = context.host().lightLane(context.name() + "-loop");
+        MemoryBudget budget = context.node().budget();
+        inbox = new Inbox(budget);
+        memory = new LogMemory(budget, log.tail(), this::wakeApart);
+        readAhead = new ReadAhead(log.tail(), context.host().lane(context.name() + "-read"), budget, this::wakeApart);
+        founders = log.stored().founders();
+        Optional<Membership> members =
+                restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
+        progress = IdleEngine.progress(
+                setup.isWitness() ? Role.WITNESS : members.isPresent() ? Role.FOLLOWER : Role.LEARNER,
+                0,
+                restored.map(SnapshotMeta::index).orElse(0L),
+                members.orElse(Membership.of(List.of(context.self()))));
+        engine = new IdleEngine<>(progress);
+        ordering = new Ordering(context, requests, apply.replication().newEntryMaker(this::execute));
+        forwarder = new Forwarder(context, requests, this::wakeApart);
+        demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
+        supplier = new SnapshotSupplier(context, setup, frames, apply, demand);
+        damage = new StoredDamage(context, setup, log, snapshots.store());
+        space = new DiskSpace(context, setup.engine());
+        transfer = new LeadershipTransfer(context, space);
+        formation = new GroupFormation(context, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
+        members.ifPresent(formation::follow);
+        versions = new VersionAgreement(context.self(), context.version());
+        identity = new IdentityProposal(context);
+        changes = new MembershipRequests(context, log.stored(), formation, setup.engine(), versions, apply::version);
+        long timeout = setup.engine().electionTimeout().toNanos();
+        lag = new DiskLag(log, timeout);
+        stops = new StopNotices(context.self(), frames, timeout);
+        boolean mayPause = setup.engine().mayPause();
+        int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
+        long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
+        long now = context.host().nanoTime();
+        clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
+        sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
+        beginAtStart();
+        clock.start(now);
+    }
+
+    private void beginAtStart() throws IOException {
+        Optional<StoredDamage.Peers> peers = damage.atStart(restored);
+        try {
+            if (peers.isEmpty()) {
+                beginIfMember();
+            }
+        } catch (UncheckedIOException e) {
+            peers = Optional.of(damage.atStart(restored).orElseThrow(() -> e));
+        }
+        peers.ifPresent(this::beginRepair);
+    }
+
+    private void beginRepair(StoredDamage.Peers peers) {
+        Repair.Parts tools =
+                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, this::wakeApart);
+        Repair<M> begun = new Repair<>(tools, peers, progress);
+        engine = begun;
+        repair = begun;
+    }
+
+    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
+    private void endRepair() {
+        if (repair != null && repair.isFinished()) {
+            LOG.warn("{}: has repaired its data", context.name());
+            restored = repair.snapshot();
+            handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
+            apply.resume();
+            engine = new IdleEngine<>(progress);
+            repair = null;
+            beginIfMember();
+        }
+    }
+
+    /** Repairs the log if a snapshot can replace the entry that cannot be read. Otherwise halts. */
+    private void repairOrHalt(UncheckedIOException cause) {
+        StoredDamage.Peers peers = damage.peersIn(progress.membership());
+        boolean isRepairable =
+                repair == null ? damage.isRepairable(apply.applied().index(), peers) : repair.coversNewDamage();
+        if (isProcessing || !damage.isInLog() || !isRepairable) {
+            halt(cause);
+        } else if (repair == null) {
+            beginRepair(peers);
+        }
+        wake();
+    }
+
+    /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
+    private void beginIfMember() {
+        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
+            founders = log.stored().founders();
+            engine = setup.engine()
+                    .create(new EngineFactory.Boot(
+                            context.self(),
+                            log.stored()::isSelf,
+                            founders.orElseThrow(),
+                            restored,
+                            log.stored().engine(),
+                            readAhead,
+                            context.host().random(),
+                            clock.time(context.host().nanoTime())));
+        }
+    }
+
+    /** Returns the members that formed the group, if this replica is a member. Any thread. */
+    public Optional<Membership> founders() {
+        return founders;
+    }
+
+    /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
+    public Progress progress() {
+        Progress last = progress;
+        if (!stopped) {
+            return last;
+        }
+        Role role = last.role() == Role.LEADER || last.role() == Role.CANDIDATE ? Role.FOLLOWER : last.role();
+        return IdleEngine.progress(role, last.epoch(), last.commitIndex(), last.membership());
+    }
+
+    public Optional<Throwable> fault() {
+        return Optional.ofNullable(fault);
+    }
+
+    /** Returns why commands are refused for lack of space, if they are. Any thread. */
+    public Optional<String> spaceRefusal() {
+        return space.refusal();
+    }
+
+    /** Returns whether this replica is a member, as far as it knows. Any thread. */
+    public boolean isMember() {
+        Membership members = progress.membership();
+        return founders.isPresent() && log.stored().isListed() && !formation.isRemovedAfter(members);
+    }
+
+    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
+    public Optional<String> repair() {
+        return Optional.ofNullable(repair).map(Repair::describe);
+    }
+
+    /** Reports that the apply lane cannot read a committed entry. Any thread. */
+    public void unreadable(UncheckedIOException cause) {
+        input(() -> {
+            // A repair may have replaced the entry in the meantime.
+            if (repair == null) {
+                throw cause;
+            }
+        });
+    }
+
+    public SnapshotDemand demand() {
+        return demand;
+    }
+
+    public long framesDropped() {
+        return framesDropped.get();
+    }
+
+    /** Hands leadership over. Throws if this replica has stopped. Any thread. */
+    public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+        transfer.request(to, future, deadlineNanos);
+        wake();
+    }
+
+    /** Changes the members of the group. Throws if this replica has stopped. Any thread. */
+    public void changeMembership(MembershipRequests.Request request) {
+        changes.add(request);
+        wake();
+    }
+
+    /**
+     * Hands leadership over, because this replica will stop. The future completes when another replica leads, or when
+     * none can take over. Any thread.
+     */
+    public CompletableFuture<Void> resign() {
+        CompletableFuture<Void> resigned = transfer.resign();
+        wake();
+        return resigned;
+    }
+
+    /** Schedules a run of the loop. Any thread. */
+    public void wake() {
+        if (!stopped && scheduled.compareAndSet(false, true)) {
+            lane.execute(running);
+        }
+    }
+
+    /**
+     * Schedules a run of the loop, but never on the calling thread. For example, a thread of the application may
+     * propose further commands. These share a batch while another thread wakes up.
+     */
+    public void wakeApart() {
+        if (!stopped && scheduled.compareAndSet(false, true)) {
+            lane.defer(running);
+        }
+    }
+
+    @Override
+    public void onFrame(PeerId from, Bytes frame) {
+        context.node().addresses().received(from);
+        if (inbox.addFrame(frame, () -> receive(from, frame))) {
+            wake();
+        } else if (!stopped) {
+            framesDropped.incrementAndGet();
+        }
+    }
+
+    /**
+     * Adds valid commands of a remote client to the next entry, if this replica leads. Runs {@code release} when they
+     * do not wait any more. Any thread.
+     */
+    public void order(CommandBlock block, Runnable release) {
+        inbox.add(new Inbox.Input() {
+            @Override
+            public void run() throws MalformedFrameException {
+                if (progress.role() == Role.LEADER) {
+                    ordering.addRemote(block, release);
+                } else {
+                    discard();
+                }
+            }
+
+            @Override
+            public void discard() {
+                release.run();
+            }
+        });
+        wake();
+    }
+
+    /** Counts a frame for which there was no room. Any thread. */
+    public void dropped() {
+        framesDropped.incrementAndGet();
+    }
+
+    /** Counts an invalid frame. Any thread. */
+    public void droppedInvalid(PeerId from, Exception reason) {
+        if (framesDropped.incrementAndGet() == 1) {
+            LOG.warn(
+                    "{}: dropped an invalid frame from {}; further ones are only counted: {}",
+                    context.name(),
+                    from,
+                    ForeignText.reason(reason));
+        }
+    }
+
+    /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
+    @Override
+    public void onConnect(PeerId peer) {
+        if (!stopped && formation.awaitsReplies()) {
+            inbox.add(() -> formation.onConnect(peer));
+            wakeApart();
+        }
+    }
+
+    /** Leaves the work to another thread, because the transport reports to all groups before it continues. */
+    @Override
+    public void onDisconnect(PeerId peer) {
+        if (!stopped) {
+            inbox.add(() -> disconnected(peer));
+            wakeApart();
+        }
+    }
+
+    private void disconnected(PeerId peer) {
+        versions.disconnected(peer);
+        space.disconnected(peer);
+        // The transport also reports the nodes of other groups.
+        if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
+            long now = context.host().nanoTime();
+            sleep.onDisconnect(peer, progress, now);
+            clock.disconnected(peer, now);
+        }
+        engine.disconnected(peer);
+    }
+
+    /**
+     * Allows the engine to compact the log. Keeps the entries after a snapshot that a peer is fetching or restoring.
+     * Snapshot lane.
+     */
+    public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
+        input(() -> engine.snapshotTaken(meta, compactTo));
+    }
+
+    public void snapshotInstalled(SnapshotMeta meta) {
+        input(() -> {
+            handedToApply = Math.max(handedToApply, meta.index());
+            snapshots.transfer().restored();
+            engine.snapshotInstalled(meta);
+        });
+    }
+
+    /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
+    public void snapshotLost() {
+        input(snapshots.transfer()::lost);
+    }
+
+    public void fetchFailed(Progress.Fetch fetch) {
+        input(() -> engine.fetchFailed(fetch));
+    }
+
+    /** Stops the replica permanently because of a fault. All waiting requests fail. Any thread. */
+    public void halt(Throwable cause) {
+        if (stopped) {
+            return;
+        }
+        // Set this before anything that may throw: after a lost write or a broken invariant, the engine must not be
+        // called again.
+        stopped = true;
+        fault = cause;
+        lane.execute(halting);
+    }
+
+    /**
+     * Halts because of a failed write. A leader hands over first. For the engine, the write does not end, so nothing
+     * that depends on it is sent.
+     */
+    private void writeFailed(Throwable cause) {
+        if (cause instanceof IOException) {
+            lane.after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
+            var unused = resign().thenRun(() -> halt(cause));
+        } else {
+            halt(cause);
+        }
+    }
+
+    private void finishHalt() {
+        Throwable cause = fault;
+        if (ended || cause == null) {
+            return;
+        }
+        end(new ConsensusException.Halted("replica " + context.name() + " halted: " + cause, cause));
+        apply.halt();
+        context.callbacks().tell(listener -> listener.onHalted(cause));
+        LOG.error("{}: halted", context.name(), cause);
+        tellPeers();
+    }
+
+    /** Stops the replica for {@code Replica.close()} and ends the lane. */
+    public void close() {
+        lane.execute(() -> {
+            if (!ended) {
+                end(ReplicaContext.closedFault());
+                tellPeers();
+            }
+        });
+        lane.close();
+        readAhead.close();
+    }
+
+    private void end(ConsensusException.Halted reason) {
+        stopped = true;
+        ended = true;
+        context.transport().unsubscribe(context.group());
+        inbox.close();
+        ordering.clear();
+        memory.close();
+        readAhead.stop();
+        clock.stop(context.host().nanoTime());
+        log.tail().close();
+        snapshots.transfer().stop();
+        announce(progress, progress());
+        requests.proposals().close(reason);
+        requests.reads().close(reason);
+        requests.remote().endAll();
+        transfer.close(reason);
+        changes.close(reason);
+    }
+
+    private void tellPeers() {
+        if (formation.isMember()) {
+            stops.stopped(progress, lane);
+        }
+    }
+
+    private void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
+        apply.execute(atIndex, work, prepared -> input(() -> whenExecuted.accept(prepared)));
+    }
+
+    private void input(Inbox.Input input) {
+        if (!stopped) {
+            inbox.add(input);
+            wake();
+        }
+    }
+
+    private void run() {
+        scheduled.set(false);
+        if (stopped) {
+            return;
+        }
+        try {
+            endRepair();
+            takeInputs();
+            readAhead.beginRun();
+            long now = context.host().nanoTime();
+            engine.tick(clock.time(now));
+            inbox.runTaken();
+            lag.report(engine, now);
+            demand.serveStorage(engine, handedToApply);
+            awaitsIdentity = false;
+            if (mayPropose() && !log.tail().isFullWith(0)) {
+                awaitsIdentity = !proposeVersionAndIdentity();
+                if (!awaitsIdentity) {
+                    proposeCommands(now);
+                    for (long i = supplier.takeMissingEntries(log.tail().lastIndex()); i > 0; i--) {
+                        ordering.propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
+                    }
+                }
+            } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
+                // A replica that stops could not receive the answers.
+                forwarder.forward(progress.leader(), frames::send);
+            }
+            if (knowsVersion()) {
+                changes.start(engine, progress);
+            }
+            space.update(engine, progress, now);
+            transfer.start(engine, progress, now);
+            requests.reads().ask(engine, space.isEnoughEverywhere(), now);
+            process(engine.poll(), now);
+            readAhead.endRun();
+        } catch (UncheckedIOException e) {
+            repairOrHalt(e);
+        } catch (Throwable t) {
+            halt(t);
+            return;
+        }
+        if (!inbox.isEmpty()) {
+            wake();
+        }
+    }
+
+    private void proposeCommands(long now) throws MalformedFrameException {
+        if (memory.reserveOrWait(ordering.nextBytes())) {
+            ordering.propose(engine, progress.commitIndex());
+            return;
+        }
+        long longAgo = now - setup.engine().electionTimeout().toNanos();
+        if (memory.mustProbe(context.node().log().isWritingSince(longAgo))) {
+            ordering.propose(
+                    engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
+        }
+    }
+
+    /**
+     * Logs a higher version that all members support, and a new identity. Returns false if commands must wait, because this
+     * leader cannot tell yet whether it can log the beginning of a history.
+     */
+    private boolean proposeVersionAndIdentity() {
+        boolean isUrgent = identity.isUrgent(apply.identity());
+        if (!knowsVersion()) {
+            return !isUrgent;
+        }
+        if (changes.isIdle() || isUrgent) {
+            Optional<Version> raised = versions.next(apply.version(), progress.membership());
+            Version version = raised.orElse(apply.version());
+            Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
+            if (raised.isPresent() || logged.isPresent()) {
+                long time = context.host().wallMillis();
+                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
+    private boolean knowsVersion() {
+        return apply.applied().index() >= inheritedTo;
+    }
+
+    /**
+     * Takes the inputs of this run. The clock is read afterwards, so every input has arrived at the time of the tick or
+     * before. Leases depend on this, because the process can be paused between any two steps.
+     */
+    private void takeInputs() {
+        requests.reads().take();
+        inbox.take();
+    }
+
+    /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
+    private boolean mayPropose() {
+        return progress.role() == Role.LEADER && progress.successor().isEmpty() && space.allowsCommands();
+    }
+
+    /** Polls the engine and processes the result now. */
+    private void flush() {
+        process(engine.poll(), context.host().nanoTime());
+    }
+
+    private void process(Ready<M> polled, long now) {
+        isProcessing = true;
+        entryBytesReceived = 0;
+        Membership members = polled.progress().membership();
+        // The messages of this poll may be for new members.
+        Ready<M> ready = progress.membership().equals(members)
+                ? polled
+                : frames.acrossChange(polled, () -> formation.follow(members));
+        log.stored().follow(ready.progress().role());
+        log.stored().raise(apply.version());
+        log.stored().identify(context.identity().groupId());
+        Log.Batch change = log.append(ready);
+        if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
+            // The frames that wake the followers must report the speed.
+            sleep.end(now);
+        }
+        if (!changes.isIdle()) {
+            clock.speedUp(now);
+        }
+        long lastIndex = log.tail().lastIndex();
+        clock.follow(ready, lastIndex, stops.hasLeader(ready.progress()), now);
+        sendNow(ready.sendNow(), now);
+        write(ready, change);
+        Progress before = progress;
+        progress = ready.progress();
+        follow(before, ready, now);
+        expireRequests(now);
+        long sleepAt = sleep.follow(progress, isIdle(), isMember(), now);
+        if (sleep.isAsleep()) {
+            log.tail().release();
+        } else {
+            memory.applied(apply.applied().index());
+        }
+        memory.settle();
+        long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
+        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
+        isProcessing = false;
+    }
+
+    private void sendNow(List<Ready.Send<M>> messages, long now) {
+        if (!transfer.isIdle()) {
+            // This replica may stop soon.
+            notices.endSeries();
+        }
+        notices.send(
+                messages, frames.prepare(messages, codec, log.durableCount(), space.flags(), clock.slowdown()), now);
+    }
+
+    /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
+    private void write(Ready<M> ready, Log.Batch change) {
+        long count = log.writeCount();
+        List<FrameSender.Prepared> promises = new ArrayList<>(
+                frames.prepare(ready.sendAfterPersist(), codec, count, space.flags(), clock.slowdown()));
+        promises.addAll(formation.takeConfirmations());
+        if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
+            frames.send(promises);
+            return;
+        }
+        boolean engineWrote = !ready.persist().isEmpty();
+        // A leader handles the answers of its followers while it writes.
+        log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
+            frames.send(promises);
+            input(() -> persisted(ready.batch(), count, engineWrote));
+        });
+    }
+
+    private void persisted(long batch, long count, boolean engineWrote) {
+        log.persisted(batch, count);
+        if (engineWrote) {
+            engine.persisted(batch);
+        }
+    }
+
+    private void follow(Progress before, Ready<M> ready, long now) {
+        announce(before, progress);
+        stops.follow(before, progress);
+        if (!before.leader().equals(progress.leader()) || before.epoch() != progress.epoch()) {
+            ordering.leaderChanged();
+            forwarder.leaderChanged();
+            versions.leaderChanged();
+            identity.mayBeLost();
+            inheritedTo = log.tail().lastIndex();
+            if (progress.leader().isPresent()) {
+                wake();
+            }
+        }
+        if (!progress.refused().isEmpty()) {
+            versions.refused();
+            identity.mayBeLost();
+        }
+        if (ordering.follow(ready.persist().entries(), progress)
+                && mayPropose()
+                && !memory.isWaiting()
+                && !log.tail().isFullWith(0)) {
+            wake();
+        }
+        requests.remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
+        transfer.follow(progress, now);
+        changes.follow(progress, now);
+        if (progress.commitIndex() > handedToApply) {
+            handedToApply = progress.commitIndex();
+            apply.commit(handedToApply);
+        }
+        for (Progress.ReadGrant grant : progress.reads()) {
+            List<Reads.Read> granted = requests.reads().granted(grant);
+            if (!granted.isEmpty()) {
+                apply.serve(grant.atIndex(), granted);
+            }
+        }
+        for (long refused : progress.readsRefused()) {
+            requests.reads().refused(refused, now);
+        }
+        snapshots.transfer().want(context.node().log().isFull() ? Optional.empty() : progress.fetch());
+    }
+
+    private void announce(Progress before, Progress after) {
+        if (before.role() != after.role() || before.epoch() != after.epoch()) {
+            context.callbacks().tell(listener -> listener.onRole(after.role(), after.epoch()));
+        }
+        if (!before.leader().equals(after.leader()) || before.epoch() != after.epoch()) {
+            context.callbacks().tell(listener -> listener.onLeader(after.leader(), after.epoch()));
+        }
+        if (!before.membership().equals(after.membership())) {
+            context.callbacks().tell(listener -> listener.onMembership(after.membership()));
+        }
+    }
+
+    private void expireRequests(long now) {
+        if (requests.proposals().expire(now, progress.leader())) {
+            forwarder.commandExpired();
+            wake();
+        }
+        if (requests.reads().expire(now, progress.leader())) {
+            apply.dropLate(now);
+        }
+        forwarder.askForLost(now, progress.leader(), frames::send);
+    }
+
+    /**
+     * Returns whether this replica has no work and its whole log is committed. The leader does not tell a witness at once
+     * what is committed.
+     */
+    private boolean isIdle() {
+        return repair == null
+                && requests.isIdle()
+                && transfer.isIdle()
+                && changes.isIdle()
+                && space.refusal().isEmpty()
+                && (setup.isWitness() || progress.commitIndex() == log.tail().lastIndex())
+                && progress.successor().isEmpty()
+                && progress.fetch().isEmpty()
+                && progress.membership().change().isEmpty();
+    }
+
+    private void armTimer(long wakeIfIdleAt, long now) {
+        boolean isSteady =
+                transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity;
+        long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
+        long wakeAt =
+                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock.slowdown()), changesAt));
+        if (wakeAt < timerAtNanos) {
+            timerAtNanos = wakeAt;
+            lane.after(Math.max(0, wakeAt - now), () -> {
+                // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
+                if (wakeAt == timerAtNanos) {
+                    timerAtNanos = Long.MAX_VALUE;
+                    wake();
+                }
+            });
+        }
+    }
+
+    private void receive(PeerId from, Bytes frame) {
+        try {
+            Envelope envelope = Envelope.parse(frame);
+            if (envelope.isFor(log.stored().storageId())) {
+                log.requireComplete(from, envelope.disks().seenCount());
+            }
+            if (formation.accepts(from, envelope)) {
+                versions.heard(from, envelope.version());
+                transfer.heard(from);
+                dispatch(from, envelope);
+            }
+        } catch (MalformedFrameException e) {
+            droppedInvalid(from, e);
+        }
+    }
+
+    /**
+     * Passes a message to the engine. Drops messages with entries while too many bytes wait for the disk, as if the
+     * network had lost them. The engines on both sides recover from that.
+     */
+    private void receive(PeerId from, M message) {
+        List<Entry> entries = setup.engine().entries(message);
+        List<Entry> requested = setup.engine().requestedEntries(message);
+        if (space.drops(entries) || space.drops(requested)) {
+            framesDropped.incrementAndGet();
+            return;
+        }
+        if (!entries.isEmpty() || !requested.isEmpty()) {
+            long bytes = Entry.sizeOf(entries);
+            if ((bytes > 0 && log.tail().isFullWith(entryBytesReceived))
+                    || !memory.tryReserve(entries.size() + requested.size(), bytes + Entry.sizeOf(requested))) {
+                framesDropped.incrementAndGet();
+                return;
+            }
+            entryBytesReceived += bytes;
+        }
+        engine.receive(from, message);
+    }
+
+    private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
+        Bytes content = envelope.content();
+        long now = context.host().nanoTime();
+        if (StopNotices.isNotice(envelope)) {
+            onStopNotice(from, logEnd(content), now);
+            return;
+        }
+        sleep.onFrame(from, envelope.kind(), progress, now);
+        clock.heard(from, now);
+        switch (envelope.kind()) {
+            case ENGINE -> {
+                log.stored()
+                        .counts()
+                        .heard(from, envelope.storageId(), envelope.disks().ownCount());
+                space.heard(from, envelope.disks().space());
+                clock.reported(from, envelope.slowdown(), now);
+                log.stored().heardRemoved(from, envelope.storageId());
+                receive(from, codec.decode(content));
+            }
+            case FORWARD -> {
+                Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
+                if (progress.role() == Role.LEADER) {
+                    notices.endSeries();
+                    ordering.add(EntryCodec.fromProto(block.header(), block.rest()));
+                }
+            }
+            case SNAPSHOT_REQUEST ->
+                onSnapshotRequest(
+                        from, Headers.parse(content, SnapshotRequest.parser()).header());
+            case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
+            case STORAGE_MISMATCH ->
+                formation.onStorageMismatch(
+                        from, Headers.parse(content, StorageMismatch.parser()).header());
+            case STORAGE_REPLACED -> formation.onStorageReplaced(from, envelope.storageId(), introduction(content));
+            case HELLO -> {
+                formation.onHello(from, envelope.storageId(), introduction(content));
+                beginIfMember();
+            }
+            case HELLO_CONFIRMED -> {
+                formation.onConfirmed(from, envelope.storageId(), introduction(content));
+                beginIfMember();
+            }
+            case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
+            case SLEEP -> {
+                boolean maySleep = isIdle() && stops.hasLeader(progress);
+                sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), maySleep, now);
+            }
+            case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
+            case WAKE -> formation.tellIfRemoved(from, progress);
+            case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
+        if (request.hasNeed()) {
+            supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
+        } else {
+            inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
+                    .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
+        }
+    }
+
+    private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
+        if (!SnapshotSearch.isAnswer(chunk.header())) {
+            Runnable release = inbox.keepChunk(chunk.rest().length());
+            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+            snapshots.transfer().afterChunks(release);
+        } else if (repair != null) {
+            repair.onAnswer(from, chunk.header());
+        }
+    }
+
+    private void onStopNotice(PeerId from, LogEnd notice, long now) {
+        if (stops.receive(from, notice, progress)) {
+            disconnected(from);
+            if (notice.getEpoch() >= progress.epoch()) {
+                clock.electAtFullSpeed(now);
+            }
+        }
+    }
+
+    private static LogEnd logEnd(Bytes content) throws MalformedFrameException {
+        return Headers.parse(content, LogEnd.parser()).header();
+    }
+
+    private static Introduction introduction(Bytes content) throws MalformedFrameException {
+        return Headers.parse(content, Introduction.parser()).header();
+    }
+}

@@ -1,0 +1,623 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.member;
+
+import io.consenso.GroupIdentity;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.StorageMismatch;
+import io.consenso.spi.Frame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forms the group and checks the storage id of each member. Loop lane only.
+ *
+ * <p>If a replica restarts with another storage, it has lost its promises, and its messages must not count (Michael et
+ * al., "Recovering shared objects without stable storage", DISC 2017). Every member therefore stores the storage ids of
+ * all others. A replica with an empty storage cannot know whether it is new or has lost its data, but the other members
+ * can. It becomes a member only after <em>all</em> other voters have confirmed that they have stored its id. If it was
+ * a member with another storage before, every one of them knows the old id. A majority is not sufficient, because some
+ * of these voters may have lost their storage as well.
+ *
+ * <p>A replica with an empty storage also becomes a member when a member of an existing group invites it. It then does not
+ * vote before the log contains its storage.
+ *
+ * <p>The same messages also check that all members were started with the same voters and settings.
+ */
+public final class GroupFormation {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
+    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
+
+    private final ReplicaContext context;
+    private final StoredState stored;
+    private final GroupSetup<?> setup;
+    private final FrameSender frames;
+    private final MemberAddresses addresses;
+    private final GroupIdInquiry inquiry;
+    private final Runnable beforeReplaced;
+    private final Consumer<PeerId> onReplaced;
+
+    /** Peers that have stored the id of this storage. */
+    private final Set<PeerId> confirmed = new HashSet<>();
+
+    /** The peers in {@code confirmed} that were members of the group when they sent the confirmation. */
+    private final Set<PeerId> confirmedByMembers = new HashSet<>();
+
+    private final Set<PeerId> introducedTo = new HashSet<>();
+
+    /** Processes that will become members, with the storage that has answered the invitation; 0 before the answer. */
+    private final Map<PeerId, Long> invited = new TreeMap<>();
+
+    /**
+     * The number of the last invitation; 0 before the first one. The former storage of an invited process may have sent
+     * answers to earlier introductions, which can arrive late. They must not count.
+     */
+    private long invitation;
+
+    /** Processes that have sent messages to this member although its log does not contain them. */
+    private final Set<PeerId> unlisted = new TreeSet<>();
+
+    private final Set<PeerId> mismatched = new HashSet<>();
+
+    /** The peers whose introductions must be answered, with the numbers of their introductions. */
+    private final Map<PeerId, Long> toConfirm = new LinkedHashMap<>();
+
+    /** The peers that know a lost storage of this replica, with the id of that storage. They must learn the new one. */
+    private final Map<PeerId, Long> toReplace = new LinkedHashMap<>();
+
+    private Set<PeerId> missingLogged = Set.of();
+    private boolean isLossLogged;
+    private long retryAtNanos;
+    private long retryDelayNanos;
+    private volatile boolean isComplete;
+
+    /** The index of committed members that do not contain this replica, according to a peer. */
+    private volatile long removedAt;
+
+    /**
+     * Starts to form the group, unless the storage already belongs to a member.
+     *
+     * @param setup the configuration that all members must share
+     * @param beforeReplaced called before a peer's lost storage is replaced
+     * @param onReplaced called after a peer's lost storage was replaced, because the promises of that peer are lost
+     */
+    public GroupFormation(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            StoredState stored,
+            FrameSender frames,
+            Runnable beforeReplaced,
+            Consumer<PeerId> onReplaced) {
+        this.context = context;
+        this.stored = stored;
+        this.frames = frames;
+        this.setup = setup;
+        this.beforeReplaced = beforeReplaced;
+        this.onReplaced = onReplaced;
+        addresses = new MemberAddresses(context);
+        inquiry = new GroupIdInquiry(context);
+        stored.group().ifPresent(context.identity()::joined);
+        joinIfConfirmed();
+    }
+
+    /** Returns whether this replica is a member of the group and may take part in the protocol. */
+    public boolean isMember() {
+        return stored.isMember();
+    }
+
+    private void joinIfConfirmed() {
+        if (!isMember() && setup.founders().map(this::isConfirmed).orElse(false)) {
+            join(setup.config().orElseThrow(), false);
+        }
+    }
+
+    private void join(GroupConfig group, boolean exists) {
+        stored.join(group, exists);
+        context.identity().joined(stored.group().orElseThrow());
+        LOG.info("{}: joined the group {}", context.name(), StoredState.describe(group));
+    }
+
+    private boolean isConfirmed(Membership founders) {
+        boolean byAll = founders.voters().stream()
+                .allMatch(peer -> peer.equals(context.self())
+                        || confirmed.contains(peer)
+                        || context.formWithout().contains(peer));
+        // A storage of format 1 has voted in this group, and has kept its promises. The other founders may be gone.
+        if (stored.engine().isPresent() && !confirmedByMembers.isEmpty()) {
+            return true;
+        }
+        // If the operator has confirmed the loss, fewer confirmations are sufficient. They must come from members,
+        // because a new replica does not have the committed entries.
+        return byAll || (context.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
+    }
+
+    /**
+     * Returns how many members must confirm a new storage. At least one of them has each committed entry, even if the
+     * lost storage was part of the write quorum.
+     */
+    private int confirmationsToReturn(Membership founders) {
+        int writeQuorum = setup.engine().writeQuorum(founders);
+        return Math.max(founders.majority(), founders.voters().size() - writeQuorum + 1);
+    }
+
+    /**
+     * Sets the members according to the log. Introduces this replica to the members that it does not know yet, and
+     * reports their addresses to the node.
+     */
+    public void follow(Membership members) {
+        stored.follow(context.self(), members);
+        if (stored.isListed() && members.isWitness(context.self()) != setup.isWitness()) {
+            throw new IllegalStateException(
+                    setup.isWitness()
+                            ? context.self() + " was started as a witness, but the group has added it as a full member"
+                            : context.self() + " is a witness of this group; start it with witnesses");
+        }
+        addresses.follow(members);
+        withdraw(members.members().keySet());
+        introduceAgain();
+    }
+
+    /**
+     * Asks a process that will become a member for its storage id. {@link StoredState#storageOf} returns the id when it
+     * is known. If the process is a member now, only {@link #answerOf} returns it.
+     */
+    void invite(PeerId peer) {
+        stored.forget(peer);
+        invited.put(peer, Envelope.ANY_STORAGE);
+        invitation = context.host().random().nextLong() | 1;
+        introduceAgain();
+    }
+
+    /** Returns the storage that has answered the invitation. */
+    OptionalLong answerOf(PeerId peer) {
+        long answer = invited.getOrDefault(peer, Envelope.ANY_STORAGE);
+        return answer == Envelope.ANY_STORAGE ? OptionalLong.empty() : OptionalLong.of(answer);
+    }
+
+    /** Stops asking for the storage id. */
+    void withdraw(Set<PeerId> peers) {
+        invited.keySet().removeAll(peers);
+    }
+
+    /** Returns whether the reply of a peer may be missing. Any thread. */
+    public boolean awaitsReplies() {
+        return !isComplete;
+    }
+
+    /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
+    public void onConnect(PeerId peer) {
+        introducedTo.remove(peer);
+        sendHelloOnce(peer);
+    }
+
+    private void introduceAgain() {
+        isComplete = false;
+        retryDelayNanos = 0;
+    }
+
+    /**
+     * Sends an introduction to each peer whose reply is missing, if it is time. Returns when to call this method again.
+     */
+    public long introduce(long nowNanos) {
+        addresses.start();
+        if (isComplete) {
+            return Long.MAX_VALUE;
+        }
+        List<PeerId> missing = missing();
+        if (missing.isEmpty()) {
+            // Later calls, one per run of the loop, can return early until the members change.
+            isComplete = isMember();
+            unlisted.clear();
+            return Long.MAX_VALUE;
+        }
+        if (retryDelayNanos == 0 || nowNanos - retryAtNanos >= 0) {
+            logMissing(missing);
+            missing.forEach(this::sendHello);
+            introducedTo.clear();
+            // The application waits for the answer of a new member.
+            retryDelayNanos = invited.isEmpty()
+                    ? Math.min(RETRY_NANOS_MAX, Math.max(RETRY_NANOS, retryDelayNanos * 2))
+                    : RETRY_NANOS;
+            retryAtNanos = nowNanos + retryDelayNanos;
+        }
+        return retryAtNanos;
+    }
+
+    private List<PeerId> missing() {
+        List<PeerId> missing = new ArrayList<>();
+        Set<PeerId> others = new TreeSet<>(invited.keySet());
+        others.addAll(unlisted);
+        for (PeerId peer : isMember() ? stored.peersWith(others) : founders()) {
+            if (!peer.equals(context.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
+                missing.add(peer);
+            }
+        }
+        return missing;
+    }
+
+    private boolean hasAnswered(PeerId peer) {
+        if (!isMember()) {
+            return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
+        }
+        return (invited.containsKey(peer) ? answerOf(peer) : stored.storageOf(peer)).isPresent();
+    }
+
+    private Set<PeerId> founders() {
+        return setup.founders().map(Membership::voters).orElse(Collections.emptySortedSet());
+    }
+
+    /** Warns only after several seconds, because processes never start at the same moment. */
+    private void logMissing(List<PeerId> missing) {
+        Set<PeerId> now = Set.copyOf(missing);
+        if (!isMember() && !isLossLogged && retryDelayNanos >= RETRY_NANOS_MAX / 2 && !now.equals(missingLogged)) {
+            missingLogged = now;
+            LOG.warn(
+                    "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
+                            + "started, start the others with formWithout",
+                    context.name(),
+                    missing);
+        }
+    }
+
+    private void sendHello(PeerId peer) {
+        if (invited.containsKey(peer)) {
+            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction(0, invitation));
+        } else if (isMember()) {
+            frames.send(peer, Envelope.Kind.HELLO, introduction());
+        } else {
+            // The storage of the peer that this replica knows may be lost.
+            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction());
+        }
+    }
+
+    /** Returns the introduction of this replica. */
+    private Frame introduction() {
+        return introduction(0, 0);
+    }
+
+    private Frame introduction(long replacedStorageId, long number) {
+        Introduction.Builder introduction = Introduction.newBuilder()
+                .setMember(isMember())
+                .setMembershipIndex(stored.membershipIndex())
+                .setGroupId(context.identity().groupId())
+                .setReplacedStorageId(replacedStorageId)
+                .setInvitation(number)
+                .putAllAddresses(addresses.toSend());
+        group().ifPresent(introduction::setGroup);
+        return Frame.of(Headers.encode(introduction.build()));
+    }
+
+    private Optional<GroupConfig> group() {
+        return isMember() ? stored.group() : setup.config();
+    }
+
+    /**
+     * Returns the confirmations to send after the next write. It stores the confirmed storage ids, and the log entry that
+     * added the storage of this replica.
+     */
+    public List<FrameSender.Prepared> takeConfirmations() {
+        if (toConfirm.isEmpty() && toReplace.isEmpty()) {
+            return List.of();
+        }
+        List<FrameSender.Prepared> taken = new ArrayList<>();
+        toConfirm.forEach((peer, number) -> {
+            Frame confirmation = introduction(0, number);
+            taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, () -> confirmation));
+        });
+        toConfirm.clear();
+        toReplace.forEach((peer, lostId) -> {
+            Frame replacement = introduction(lostId, 0);
+            taken.add(frames.prepare(peer, Envelope.Kind.STORAGE_REPLACED, () -> replacement));
+        });
+        toReplace.clear();
+        return taken;
+    }
+
+    /** Returns whether a frame may be processed. Sends a reply if the peer uses another storage than before. */
+    public boolean accepts(PeerId from, Envelope envelope) {
+        if (!envelope.isFor(stored.storageId())) {
+            // The peer is running and knows another storage of this replica. Its reply will report that.
+            sendHelloOnce(from);
+            logLostStorage();
+            return false;
+        }
+        boolean isKnown = stored.storageOf(from).isPresent();
+        if (!isKnown && isMember()) {
+            // The peer may lead the group although this replica has missed the entry that added it.
+            if (unlisted.add(from)) {
+                isComplete = false;
+            }
+            sendHelloOnce(from);
+        } else if (setup.isWitness()
+                && envelope.kind() == Envelope.Kind.ENGINE
+                && isMember()
+                && inquiry.isDue(envelope.version())) {
+            sendHello(from);
+        }
+        long storageId = envelope.storageId();
+        return switch (envelope.kind()) {
+            case STORAGE_MISMATCH, STORAGE_REPLACED -> true;
+            case CONFIG_MISMATCH -> !isOther(from, storageId);
+            // An invitation or a confirmation also counts if its sender has a new storage.
+            case HELLO, HELLO_CONFIRMED -> !isMember() || !refuses(from, storageId);
+            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED ->
+                isMember() && isKnown && !refuses(from, storageId);
+        };
+    }
+
+    private boolean isOther(PeerId from, long storageId) {
+        OptionalLong known = stored.storageOf(from);
+        return stored.isListed(from) && known.isPresent() && known.getAsLong() != storageId;
+    }
+
+    /** Returns whether the peer uses another storage than before. Tells it which one is known. */
+    private boolean refuses(PeerId from, long seen) {
+        if (!isOther(from, seen)) {
+            return false;
+        }
+        invited.replace(from, seen);
+        StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
+                .setSeenStorageId(seen)
+                .setKnownStorageId(stored.addressOf(from))
+                .setMembershipIndex(stored.membershipIndex());
+        context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
+        frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
+        return true;
+    }
+
+    /**
+     * Sends an introduction to a peer that is running, if its reply is missing. Does so only once until the next retry.
+     * Otherwise two new replicas whose replies are lost would exchange introductions endlessly.
+     */
+    private void sendHelloOnce(PeerId peer) {
+        if (missing().contains(peer) && introducedTo.add(peer)) {
+            sendHello(peer);
+        }
+    }
+
+    /** Handles an introduction. The reply is sent after the peer's storage id is durable. */
+    public void onHello(PeerId from, long storageId, Introduction introduction) {
+        joinGroupOf(introduction);
+        if (refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
+            return;
+        }
+        if (isSameGroup(from, introduction)) {
+            // A late introduction can come from a lost storage of the new member. Only its answer counts.
+            if (!invited.containsKey(from)) {
+                stored.learn(from, storageId);
+            }
+            addresses.onIntroduction(from, introduction.getAddressesMap());
+            toConfirm.put(from, introduction.getInvitation());
+            sendHelloOnce(from);
+        } else {
+            frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
+        }
+    }
+
+    /**
+     * Returns whether the peer wants to form the group, but may be a removed member that has lost its storage. With the
+     * other removed members, it could form a second group. A replica that is not in its own log cannot tell.
+     */
+    private boolean mayBeRemovedFounder(PeerId from, Introduction introduction) {
+        if (!isMember() || introduction.getMember() || !introduction.hasGroup()) {
+            return false;
+        }
+        boolean isRemoved = stored.isListed() && stored.membershipIndex() > 0 && !stored.isListed(from);
+        if (isRemoved && mismatched.add(from)) {
+            LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
+        }
+        return isRemoved || !stored.isListed();
+    }
+
+    /**
+     * If this replica waits to join an existing group, joins the one whose member has introduced itself. A replica that was
+     * started as a founder needs an invitation.
+     */
+    private void joinGroupOf(Introduction introduction) {
+        boolean isInvited = setup.founders().isEmpty() || introduction.getInvitation() != 0;
+        if (!isMember() && isInvited && introduction.getMember()) {
+            if (!setup.fits(introduction.getGroup())) {
+                throw new IllegalStateException("a member has introduced itself with a group of "
+                        + StoredState.describe(introduction.getGroup()) + ", but this replica was started with "
+                        + setup.engine().name() + " and other voters or settings; all members must have the same");
+            }
+            context.identity().learn(introduction.getGroupId());
+            join(introduction.getGroup(), true);
+        }
+    }
+
+    /**
+     * Handles a confirmation that the peer has stored the id of this storage. Ignores it if the peer had other settings
+     * when it sent the confirmation.
+     */
+    public void onConfirmed(PeerId from, long storageId, Introduction introduction) {
+        joinGroupOf(introduction);
+        boolean isLate = invited.containsKey(from) && introduction.getInvitation() != invitation;
+        if (isLate || !isSameGroup(from, introduction)) {
+            return;
+        }
+        stored.learn(from, storageId);
+        addresses.onIntroduction(from, introduction.getAddressesMap());
+        invited.replace(from, storageId);
+        confirmed.add(from);
+        if (introduction.getMember() && !isOther(from, storageId)) {
+            confirmedByMembers.add(from);
+            if (setup.isWitness() && isMember() && stored.isListed(from)) {
+                context.identity().learn(introduction.getGroupId());
+            }
+        }
+        joinIfConfirmed();
+    }
+
+    /**
+     * Handles a report that the peer was started with other voters or settings. Throws if the peer is a member, because
+     * then the configuration of this replica is wrong.
+     */
+    public void onConfigMismatch(PeerId from, Introduction introduction) {
+        if (!isSameGroup(from, introduction) && introduction.getMember() && !isMember()) {
+            throw new IllegalStateException(mismatch(from, introduction));
+        }
+    }
+
+    /** Returns whether the peer belongs to the same group, or wants to join it. */
+    private boolean isSameGroup(PeerId from, Introduction introduction) {
+        boolean isSame = introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : isMember();
+        long own = context.identity().groupId();
+        isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
+        if (!isSame && group().isPresent() && introduction.hasGroup() && mismatched.add(from)) {
+            LOG.warn("{}: {}", context.name(), mismatch(from, introduction));
+        }
+        return isSame;
+    }
+
+    private String mismatch(PeerId from, Introduction introduction) {
+        Optional<GroupConfig> own = group();
+        if (own.map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(introduction.getGroup())))) {
+            return "ignores " + from + ", which belongs to another group with the same name: "
+                    + StoredState.describe(introduction.getGroup()) + ". To add the replica that is wrong, start it "
+                    + "with an empty storage and join";
+        }
+        return "peer " + from + " was started for a group of " + StoredState.describe(introduction.getGroup())
+                + ", this replica for one of "
+                + group().map(StoredState::describe).orElse("unknown members") + "; all members must have the same";
+    }
+
+    /** If this replica has an empty storage, says once how it can return to a group that knows another one. */
+    private void logLostStorage() {
+        if (!isMember() && !isLossLogged) {
+            isLossLogged = true;
+            LOG.warn(
+                    "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "
+                            + "If it was started with a wrong directory, restart it with the right one. If the storage "
+                            + "is lost, call replaceStorage({}) on the leader, or run consenso replace-disk",
+                    context.name(),
+                    context.self(),
+                    context.self());
+        }
+    }
+
+    /**
+     * Handles a report that the peer knows this replica with another storage. If this storage is empty, waits until the
+     * group has replaced the lost one. Otherwise throws unless the operator has confirmed, now or earlier, that this
+     * storage replaces the lost one. If the peer does not know yet that this storage was added to the group, tells it.
+     * Otherwise the peer could not receive the missing entries from this replica.
+     *
+     * <p>This is safe although the peer then counts votes of this replica for the lost one: this replica has durably stored
+     * the entry that removed the lost one, so it votes for no replica that lacks this entry. The entry is committed, even
+     * if this replica does not know it after a restart. Otherwise the new storage could not have been added.
+     */
+    public void onStorageMismatch(PeerId from, StorageMismatch mismatch) {
+        if (mismatch.getSeenStorageId() != stored.storageId() || !stored.isListed()) {
+            return;
+        }
+        GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
+        if (mismatch.hasIdentity()
+                && context.identity().get().filter(sender::differsFrom).isPresent()) {
+            if (mismatched.add(from)) {
+                LOG.warn(
+                        "{}: ignores {}, which has the data of {}, another group or history. To add it, start it with an "
+                                + "empty storage and join",
+                        context.name(),
+                        from,
+                        sender);
+            }
+            return;
+        }
+        long lostId = mismatch.getKnownStorageId();
+        if (mismatch.getMembershipIndex() < stored.membershipIndex()) {
+            toReplace.put(from, lostId);
+            return;
+        }
+        // The operator's confirmation counts only in a group that still has its founding members.
+        if (context.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {
+            stored.addReplaced(lostId);
+        } else if (!stored.hasReplaced(lostId) && !isMember()) {
+            logLostStorage();
+            return;
+        } else if (!stored.hasReplaced(lostId)
+                && sender.groupId() == 0
+                && context.identity().groupId() != 0) {
+            // The sender lacks the id, so it may be of another group. It refuses this replica in any case.
+            return;
+        } else if (!stored.hasReplaced(lostId)) {
+            throw new IllegalStateException("peer " + from + " knows another storage of " + context.self() + ": "
+                    + Long.toHexString(lostId) + " instead of " + Long.toHexString(mismatch.getSeenStorageId())
+                    + ". That storage contains promises to the group. Start the replica with its old directory. If "
+                    + "that is lost, start it with an empty one and call replaceStorage on the leader");
+        }
+        toReplace.put(from, lostId);
+    }
+
+    /**
+     * Handles a report that the peer has lost its storage and restarts with a new one, as its operator has confirmed.
+     */
+    public void onStorageReplaced(PeerId from, long storageId, Introduction introduction) {
+        if (!isSameGroup(from, introduction)) {
+            frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
+            return;
+        }
+        if (stored.addressOf(from) != storageId) {
+            // Sends the engine's messages to the old storage first, while its id is still known.
+            beforeReplaced.run();
+            if (!stored.replace(from, introduction.getReplacedStorageId(), storageId)) {
+                return;
+            }
+            LOG.warn(
+                    "{}: {} has lost its storage and restarted with a new one, as confirmed by its operator",
+                    context.name(),
+                    from);
+            confirmed.remove(from);
+            confirmedByMembers.remove(from);
+            onReplaced.accept(from);
+        }
+        toConfirm.put(from, 0L);
+    }
+
+    /** Tells a learner or a witness that it has missed its removal. A voter learns it from the engine. */
+    public void tellIfRemoved(PeerId peer, Progress progress) {
+        Membership members = progress.membership();
+        if (!members.contains(peer) && members.index() <= progress.commitIndex()) {
+            LogEnd end = LogEnd.newBuilder().setIndex(members.index()).build();
+            frames.send(peer, Envelope.Kind.REMOVED, Frame.of(Headers.encode(end)));
+        }
+    }
+
+    public void onRemoved(PeerId from, long membershipIndex) {
+        if (membershipIndex > Math.max(removedAt, stored.membershipIndex())) {
+            removedAt = membershipIndex;
+            LOG.info(
+                    "{}: was removed from the group, according to {}; this replica can be stopped", context.name(), from);
+        }
+    }
+
+    /** Returns whether newer members than these are known not to contain this replica. Any thread. */
+    public boolean isRemovedAfter(Membership members) {
+        return removedAt > members.index();
+    }
+}

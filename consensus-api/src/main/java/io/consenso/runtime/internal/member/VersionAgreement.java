@@ -1,0 +1,135 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.member;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Version;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.wire.SupportedVersion;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
+ * When all members support a higher version than the group has, the leader proposes an entry that raises it. Loop lane
+ * only.
+ */
+public final class VersionAgreement {
+    private final PeerId self;
+    private final Version own;
+    private final Map<PeerId, Version> supported = new HashMap<>();
+
+    /** The highest version that this leader has proposed. */
+    private Version proposed = Version.FIRST;
+
+    private boolean isRefused;
+
+    /** Processes that the engine was asked to add, with the index of the members at that time. */
+    private final Map<PeerId, Long> joining = new HashMap<>();
+
+    public VersionAgreement(PeerId self, Version own) {
+        this.self = self;
+        this.own = own;
+    }
+
+    /**
+     * Returns the version that a witness of this build supports. It understands all versions of the application, because it
+     * stores no commands.
+     */
+    public static Version supportedByWitness(ReplicaOptions options) {
+        return new Version(options.libraryVersion(), Integer.MAX_VALUE);
+    }
+
+    /** Returns the version that a replica of this build with these options supports. */
+    public static Version supported(ReplicaOptions options) {
+        return new Version(options.libraryVersion(), options.version());
+    }
+
+    /** Records the version that a peer has reported. */
+    public void heard(PeerId peer, Version version) {
+        supported.put(peer, version);
+    }
+
+    /** Forgets all reports. The peers that run report again with their next messages. */
+    void forgetReports() {
+        supported.clear();
+    }
+
+    /** Returns the peers without a report. */
+    Set<PeerId> silent(Set<PeerId> peers) {
+        Set<PeerId> silent = new TreeSet<>(peers);
+        silent.removeAll(supported.keySet());
+        silent.remove(self);
+        return silent;
+    }
+
+    /** Forgets what a peer has reported, because it may return with another build. */
+    public void disconnected(PeerId peer) {
+        supported.remove(peer);
+    }
+
+    /** Forgets everything. What a replica has heard before it leads can be old. */
+    public void leaderChanged() {
+        forgetReports();
+        proposed = Version.FIRST;
+        joining.clear();
+    }
+
+    /** Counts these processes as members until the members change. A change can take effect after its deadline. */
+    void mayJoin(Set<PeerId> added, Membership current) {
+        added.forEach(peer -> joining.put(peer, current.index()));
+    }
+
+    /** Allows the last proposal to be repeated, because the engine has refused proposals, perhaps this one. */
+    public void refused() {
+        isRefused = true;
+    }
+
+    /**
+     * Returns the version that the leader must propose now, once. Empty if the group already has it, or if a member has
+     * not reported its version.
+     *
+     * @param group the version of the group at the applied position
+     */
+    public Optional<Version> next(Version group, Membership membership) {
+        Version reached = isRefused ? group : group.union(proposed);
+        if (reached.includes(own)) {
+            return Optional.empty();
+        }
+        Version common = own;
+        joining.values()
+                .removeIf(index ->
+                        index < membership.index() && membership.change().isEmpty());
+        Set<PeerId> members = new HashSet<>(membership.members().keySet());
+        members.addAll(joining.keySet());
+        for (PeerId peer : members) {
+            common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
+        }
+        if (reached.includes(common)) {
+            return Optional.empty();
+        }
+        proposed = proposed.union(common);
+        isRefused = false;
+        return Optional.of(group.union(common));
+    }
+
+    /** Returns why these processes cannot become members; empty if they can. */
+    Optional<String> refusal(Version group, Set<PeerId> added) {
+        Version needed = group.union(proposed);
+        for (PeerId peer : added) {
+            Version version = supported.get(peer);
+            if (version == null) {
+                return Optional.of("the version of " + peer + " is unknown");
+            } else if (!version.includes(needed)) {
+                return Optional.of("the group uses " + SupportedVersion.describe(needed) + ", but " + peer + " only supports "
+                        + SupportedVersion.describe(version) + "; start it with " + SupportedVersion.remedy(needed, version));
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,299 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.node;
+
+import io.consenso.Status;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
+import io.consenso.spi.Log;
+import io.consenso.spi.Storage;
+import io.consenso.spi.Storage.GroupBatch;
+import io.consenso.spi.StorageFullException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes to the {@link Storage} for all replicas of a node. Batches that arrive during a write are written together in
+ * the next one, with one fsync. A write that finds no space is held, with all later ones, and is tried again.
+ */
+public final class LogLane {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLane.class);
+
+    /** After a slow write, many groups may wait with large batches. A storage needs memory for a whole write. */
+    private static final long WRITE_BYTES_MAX = 64L << 20;
+
+    /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
+    private static final long GRACE_BYTES = 4L << 20;
+
+    private static final int GRACE_WRITES = 32;
+    private static final long SPACE_CHECK_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long NOT_WRITING = Long.MAX_VALUE;
+
+    private final Storage storage;
+    private final Host host;
+    private Host.Lane lane;
+    private final Histogram latency = new Histogram();
+
+    private List<Write> waiting = new ArrayList<>();
+    private final HeldWrites held = new HeldWrites();
+    private volatile boolean isHolding;
+    private Optional<Throwable> failure = Optional.empty();
+    private volatile boolean isLow;
+    private volatile boolean isFull;
+    private long graceBytes = GRACE_BYTES;
+    private volatile long writingSinceNanos = NOT_WRITING;
+    private boolean isCheckDue;
+
+    record Write(GroupBatch batch, Runnable onDurable, Consumer<Throwable> onFailure) {
+        long bytes() {
+            return Entry.sizeOf(batch.batch().entries());
+        }
+    }
+
+    public LogLane(Storage storage, Host host) {
+        this.storage = storage;
+        this.host = host;
+        lane = host.lane("consenso-log");
+    }
+
+    /**
+     * Waits until all earlier batches are written and their callbacks have run, or are held; see {@link #forget}. Later
+     * batches of other groups are written by a new lane, which starts when the old one has ended.
+     */
+    public void awaitWritten() {
+        Host.Lane before;
+        synchronized (this) {
+            before = lane;
+            lane = host.lane("consenso-log");
+            lane.execute(before::close);
+            if (isLow) {
+                // The timer ends with the old lane.
+                lane.execute(this::checkSpaceAgain);
+            }
+        }
+        before.close();
+    }
+
+    /** Drops the batches of a closed replica that are held for lack of space. Their callbacks are never called. */
+    public void forget(String group) {
+        if (isHolding) {
+            synchronized (this) {
+                lane.execute(() -> held.forget(group));
+            }
+            awaitWritten();
+        }
+    }
+
+    /** Waits until all batches are written or held. */
+    public void close() {
+        Host.Lane last;
+        synchronized (this) {
+            last = lane;
+        }
+        last.close();
+    }
+
+    /**
+     * Writes the batch after all earlier ones. Then calls one of the two callbacks on this lane.
+     *
+     * @param isParallel whether the calling thread has other work to do during the write
+     */
+    public void write(String group, Log.Batch batch, boolean isParallel, Runnable onDurable, Consumer<Throwable> onFailure) {
+        synchronized (this) {
+            waiting.add(new Write(new GroupBatch(group, batch), onDurable, onFailure));
+            if (waiting.size() == 1) {
+                handOver(isParallel);
+            }
+        }
+    }
+
+    /**
+     * Starts the next write. Throws an error if there is no memory for another task. The group of this batch then
+     * halts. The batch is removed, so that the writes of other groups do not wait for it.
+     */
+    private void handOver(boolean isParallel) {
+        try {
+            if (isParallel) {
+                lane.defer(this::writeWaiting);
+            } else {
+                lane.execute(this::writeWaiting);
+            }
+        } catch (Throwable t) {
+            waiting.clear();
+            throw t;
+        }
+    }
+
+    public Status.Latency latency() {
+        return latency.latency();
+    }
+
+    /** Returns whether the storage has too little free space. */
+    public boolean isLow() {
+        return isLow;
+    }
+
+    /** Returns whether no more commands may be written, because the storage has too little free space. */
+    public boolean isFull() {
+        return isFull;
+    }
+
+    /** Returns whether the write in progress began before this time. */
+    public boolean isWritingSince(long nanos) {
+        return writingSinceNanos < nanos;
+    }
+
+    private void checkSpace() {
+        isLow = !storage.hasSpace() || isHolding;
+        isFull = isLow && graceBytes <= 0;
+        if (!isLow) {
+            graceBytes = GRACE_BYTES;
+            isCheckDue = false;
+        } else if (!isCheckDue) {
+            isCheckDue = true;
+            synchronized (this) {
+                lane.after(SPACE_CHECK_NANOS, this::checkSpaceAgain);
+            }
+        }
+    }
+
+    private void checkSpaceAgain() {
+        isCheckDue = false;
+        if (isHolding) {
+            writeHeld();
+        }
+        checkSpace();
+    }
+
+    private void hold(List<Write> writes) {
+        try {
+            held.addAll(writes);
+        } catch (Throwable t) {
+            failure = Optional.of(t);
+            writes.forEach(this::report);
+        }
+        isHolding = true;
+        graceBytes = 0;
+        checkSpace();
+    }
+
+    private void writeHeld() {
+        try {
+            List<GroupBatch> compactions = failure.isEmpty() ? held.compactions(storage) : List.of();
+            if (!compactions.isEmpty()) {
+                storage.write(compactions);
+            }
+        } catch (Throwable t) {
+            failure = Optional.of(t);
+        }
+        while (!held.isEmpty()) {
+            List<Write> next = held.next();
+            if (!writeTogether(next)) {
+                return;
+            }
+            held.removeFirst(next.size());
+        }
+        writingSinceNanos = NOT_WRITING;
+        isHolding = false;
+    }
+
+    private void writeWaiting() {
+        List<Write> writes;
+        synchronized (this) {
+            writes = waiting;
+            waiting = new ArrayList<>();
+        }
+        int from = 0;
+        while (from < writes.size()) {
+            int to = endOfWrite(writes, from);
+            if (isHolding || !writeTogether(writes.subList(from, to))) {
+                hold(writes.subList(from, writes.size()));
+                return;
+            }
+            from = to;
+        }
+    }
+
+    /** Returns the end of the batches that are written together: the first one and others until the limit is reached. */
+    private static int endOfWrite(List<Write> writes, int from) {
+        long bytes = 0;
+        int to = from;
+        while (to < writes.size() && bytes < WRITE_BYTES_MAX) {
+            bytes += writes.get(to).bytes();
+            to++;
+        }
+        return to;
+    }
+
+    /** Returns false if the storage has no space. Otherwise the callbacks have run. */
+    private boolean writeTogether(List<Write> writes) {
+        try {
+            write(writes);
+        } catch (StorageFullException e) {
+            if (!isHolding) {
+                LOG.warn("writes wait for free space: {}", e.getMessage());
+            }
+            return false;
+        } catch (Throwable t) {
+            // It is unknown whether the storage has written the batches.
+            failure = Optional.of(t);
+            writes.forEach(this::report);
+        }
+        return true;
+    }
+
+    private void write(List<Write> writes) throws IOException {
+        List<GroupBatch> batches = new ArrayList<>(writes.size());
+        boolean synced = false;
+        for (Write write : writes) {
+            if (!write.batch().batch().isEmpty()) {
+                batches.add(write.batch());
+                synced |= write.batch().batch().mustBeDurable();
+            }
+        }
+        if (failure.isPresent() || batches.isEmpty()) {
+            writes.forEach(this::report);
+        } else {
+            write(batches, synced, writes);
+        }
+    }
+
+    private void write(List<GroupBatch> batches, boolean synced, List<Write> writes) throws IOException {
+        long start = host.nanoTime();
+        writingSinceNanos = Math.min(writingSinceNanos, start);
+        storage.write(batches);
+        writingSinceNanos = NOT_WRITING;
+        if (isLow) {
+            graceBytes -= Math.max(
+                    GRACE_BYTES / GRACE_WRITES,
+                    writes.stream().mapToLong(Write::bytes).sum());
+        }
+        checkSpace();
+        if (synced) {
+            latency.recordNanos(host.nanoTime() - start);
+        }
+        writes.forEach(this::report);
+    }
+
+    /**
+     * Calls the callback of a write. An exception in the callback of one group must not prevent the callbacks of other
+     * groups.
+     */
+    private void report(Write write) {
+        if (failure.isPresent()) {
+            write.onFailure().accept(failure.get());
+            return;
+        }
+        try {
+            write.onDurable().run();
+        } catch (Throwable t) {
+            write.onFailure().accept(t);
+        }
+    }
+}

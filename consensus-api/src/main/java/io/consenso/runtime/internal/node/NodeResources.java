@@ -1,0 +1,39 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.node;
+
+import io.consenso.PeerId;
+import io.consenso.spi.Host;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What the replicas of one node share.
+ *
+ * @param cachedBytes the size of the log entries that all groups keep in memory
+ * @param awakeGroups the number of replicas that do not sleep
+ */
+public record NodeResources(
+        AddressBook addresses,
+        Storage storage,
+        Host host,
+        LogLane log,
+        MemoryBudget budget,
+        ClientMemory clientMemory,
+        AtomicLong cachedBytes,
+        AtomicInteger awakeGroups) {
+    public static NodeResources of(AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
+        return new NodeResources(addresses, storage, host, log, budget, new ClientMemory(budget), new AtomicLong(), new AtomicInteger());
+    }
+
+    public PeerId self() {
+        return addresses.self();
+    }
+
+    public Transport transport() {
+        return addresses.transport();
+    }
+}

@@ -1,0 +1,57 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.node;
+
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.Version;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Storage;
+import io.consenso.spi.Transport;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * What all parts of a replica share.
+ *
+ * @param version the version that this replica supports
+ */
+public record ReplicaContext(
+        NodeResources node,
+        String group,
+        ReplicaHost host,
+        ReplicaOptions options,
+        Version version,
+        Set<PeerId> formWithout,
+        boolean replaceLostStorage,
+        Callbacks callbacks,
+        KnownIdentity identity) {
+    /** A leader that stops waits at most this long until another replica leads. */
+    public static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+    public static ConsensusException.Halted closedFault() {
+        return new ConsensusException.Halted("this replica has stopped");
+    }
+
+    public PeerId self() {
+        return node.self();
+    }
+
+    public Transport transport() {
+        return node.transport();
+    }
+
+    public Storage storage() {
+        return node.storage();
+    }
+
+    /** Returns the name of the replica in log lines. */
+    public String name() {
+        return group + "/" + self();
+    }
+
+    /** Returns the deadline of a request that begins at this time. */
+    public long deadline(long nowNanos) {
+        return nowNanos + options.requestTimeout().toNanos();
+    }
+}

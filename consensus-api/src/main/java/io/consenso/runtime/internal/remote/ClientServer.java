@@ -1,0 +1,416 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.GroupIdentity;
+import io.consenso.GroupPosition;
+import io.consenso.Health;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.Status;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.loop.Ordering;
+import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.request.RemoteSessions;
+import io.consenso.runtime.internal.snapshot.SnapshotServer;
+import io.consenso.runtime.internal.wire.ClientFrame;
+import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.proto.AwaitedCalls;
+import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.ClientCommands;
+import io.consenso.runtime.proto.ClientFailure;
+import io.consenso.runtime.proto.ClientQuery;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.Location;
+import io.consenso.runtime.proto.MemberReport;
+import io.consenso.runtime.proto.OpenSession;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
+public final class ClientServer implements Transport.Receiver {
+    /** How much longer than its commands a request may be. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
+    /** The commands of a client wait at most this long in the transport, where they delay clients of other groups. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+    private final ReplicaContext context;
+    private final ServedReplica replica;
+    private final ReplicaLoop<?> loop;
+    private final RemoteSessions sessions;
+    private final SnapshotServer snapshots;
+    private final MemoryBudget.Account memory;
+    private final RemoteCalls calls;
+    private final AnswerRoom room;
+    private final long requestBytesMax;
+
+    /** Since when the commands of a client have found no room. */
+    private final Map<PeerId, Long> pausedAtNanos = new ConcurrentHashMap<>();
+
+    public ClientServer(
+            ReplicaContext context,
+            ServedReplica replica,
+            ReplicaLoop<?> loop,
+            RemoteSessions sessions,
+            SnapshotServer snapshots) {
+        this.context = context;
+        this.replica = replica;
+        this.loop = loop;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
+        ReplicaOptions options = context.options();
+        memory = context.node().clientMemory().openGroup();
+        calls = new RemoteCalls(context, sessions, memory);
+        room = new AnswerRoom(context);
+        requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
+    }
+
+    @Override
+    public void onFrame(PeerId from, Bytes frame) {
+        if (!tryReceive(from, frame)) {
+            loop.dropped();
+        }
+    }
+
+    @Override
+    public boolean offerFrame(PeerId client, Bytes frame) {
+        if (tryReceive(client, frame)) {
+            return true;
+        }
+        long now = context.host().nanoTime();
+        if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
+            return false;
+        }
+        loop.dropped();
+        return true;
+    }
+
+    /**
+     * Returns false if the frame has commands for which there is no room. They cannot be refused, because a repetition
+     * may still be applied. If they are dropped, the client learns that from the log and sends them again.
+     */
+    private boolean tryReceive(PeerId from, Bytes frame) {
+        try {
+            if (!ClientFrame.hasCommands(frame)) {
+                dispatch(from, ClientFrame.parse(frame, requestBytesMax), frame.length());
+                return true;
+            }
+            Optional<Runnable> release = acceptsCommands() ? acquire(from, frame.length()) : Optional.of(() -> {});
+            if (release.isEmpty()) {
+                return false;
+            }
+            pausedAtNanos.remove(from);
+            order(from, frame, release.get());
+        } catch (MalformedFrameException e) {
+            loop.droppedInvalid(from, e);
+        }
+        return true;
+    }
+
+    private Optional<Runnable> acquire(PeerId client, long bytes) {
+        return context.node().clientMemory().tryAcquireForCommands(client, memory, bytes + Ordering.BLOCK_COST_BYTES);
+    }
+
+    @Override
+    public void onDisconnect(PeerId peer) {
+        pausedAtNanos.remove(peer);
+        room.forget(peer);
+        sessions.disconnected(peer);
+    }
+
+    /** Releases the memory of a closed replica. */
+    public void close() {
+        calls.close();
+        memory.close();
+    }
+
+    private void dispatch(PeerId from, ClientFrame frame, int frameBytes) {
+        ClientRequest request = frame.request();
+        if (isRedirected(from, request)) {
+            return;
+        }
+        switch (request.getRequestCase()) {
+            case LOCATE ->
+                sessions.send(
+                        from,
+                        location(calls.missing(from, request.getAwaitedList())).setId(request.getId()));
+            case OPEN -> open(from, request);
+            default ->
+                calls.call(
+                        from,
+                        request,
+                        frameBytes,
+                        () -> execute(from, frame).exceptionally(failure -> failure(failure, request)));
+        }
+    }
+
+    /** Answers a client of another history with the location. Returns whether it is one. */
+    private boolean isRedirected(PeerId from, ClientRequest request) {
+        boolean isForeign = request.hasIdentity() && !serves(IdentityCodec.decode(request.getIdentity()), request);
+        if (isForeign) {
+            sessions.send(from, location().setId(request.getId()));
+        }
+        return isForeign;
+    }
+
+    /**
+     * Returns whether a client of this history may make the request. A witness and a new member may not know the id of
+     * the group. They execute only what concerns themselves.
+     */
+    private boolean serves(GroupIdentity client, ClientRequest request) {
+        Optional<GroupIdentity> own = context.identity().get();
+        boolean isLocal = request.hasStatus() || (request.hasCheckpoint() && !request.getCheckpoint());
+        return isLocal
+                ? own.filter(client::differsFrom).isEmpty()
+                : own.filter(known -> known.confirms(client)).isPresent();
+    }
+
+    private boolean leads() {
+        return loop.progress().role() == Role.LEADER;
+    }
+
+    private boolean acceptsCommands() {
+        return leads() && loop.spaceRefusal().isEmpty();
+    }
+
+    private ClientReply.Builder location() {
+        return location(List.of());
+    }
+
+    private ClientReply.Builder location(List<Long> missing) {
+        Progress progress = loop.progress();
+        Location.Builder location = Location.newBuilder()
+                .setSelf(context.self().value())
+                .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
+                .setLeads(progress.role() == Role.LEADER)
+                .setEpoch(progress.epoch())
+                .setNoSpace(loop.spaceRefusal().orElse(""))
+                .setReady(replica.health().isReady())
+                .setHasState(progress.role() != Role.WITNESS
+                        && loop.fault().isEmpty()
+                        && context.identity().get().isPresent());
+        for (PeerId member : progress.membership().members().keySet()) {
+            context.transport().addressOf(member).ifPresent(address -> location.putAddresses(member.value(), address));
+        }
+        return ClientReply.newBuilder().setLocation(location);
+    }
+
+    private void open(PeerId from, ClientRequest request) {
+        if (!acceptsCommands()) {
+            sessions.send(from, location().setId(request.getId()));
+            return;
+        }
+        OpenSession open = request.getOpen();
+        Optional<Runnable> release = acquire(from, open.getSerializedSize());
+        if (release.isEmpty()) {
+            sessions.send(from, RemoteCalls.refusal(true).setId(request.getId()));
+            return;
+        }
+        sessions.awaitOpening(from, request.getId(), open);
+        loop.order(CommandBlock.open(open), release.get());
+    }
+
+    private void order(PeerId from, Bytes frame, Runnable release) throws MalformedFrameException {
+        Optional<CommandBlock> block = Optional.empty();
+        try {
+            block = accept(from, ClientFrame.parse(frame, requestBytesMax).request());
+        } finally {
+            block.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
+        }
+    }
+
+    private Optional<CommandBlock> accept(PeerId from, ClientRequest request) throws MalformedFrameException {
+        ClientCommands sent = request.getCommands();
+        if (isRedirected(from, request)) {
+            return Optional.empty();
+        } else if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
+            sessions.askToReopen(from);
+            return Optional.empty();
+        } else if (sent.getCommandsCount() > context.options().batchBytesMax()) {
+            throw new MalformedFrameException("a client has sent " + sent.getCommandsCount() + " commands at once");
+        }
+        List<Bytes> commands =
+                sent.getCommandsList().stream().map(ClientServer::bytes).toList();
+        Bytes encoded = CommandBlock.Writer.encode(commands);
+        ReplicaOptions options = context.options();
+        if (commands.stream().anyMatch(command -> command.length() > options.commandBytesMax())
+                || (commands.size() > 1 && encoded.length() > options.batchBytesMax())) {
+            throw new MalformedFrameException("the commands of a client are too long: " + encoded.length() + " bytes");
+        }
+        if (sent.getFloor() < 1
+                || sent.getFloor() > sent.getFirstSequence()
+                || sent.getFirstSequence() > Long.MAX_VALUE / 2) {
+            throw new MalformedFrameException("the commands of a client have invalid sequence numbers");
+        }
+        return Optional.of(CommandBlock.of(
+                sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
+    }
+
+    private CompletableFuture<ClientReply.Builder> execute(PeerId client, ClientFrame frame) {
+        ClientRequest request = frame.request();
+        try {
+            return switch (request.getRequestCase()) {
+                case QUERY ->
+                    replica.query(frame.query(), mode(request.getQuery()), () -> room.requireForQuery(client))
+                            .thenApply(value -> answer(client, value));
+                case STATUS -> CompletableFuture.completedFuture(status());
+                default -> administer(client, request);
+            };
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));
+        }
+    }
+
+    private CompletableFuture<ClientReply.Builder> administer(PeerId client, ClientRequest request) {
+        if (!context.transport().mayAdminister(client)) {
+            throw new IllegalArgumentException("this client has no certificate of an administrator");
+        }
+        if (RemoteCalls.isChange(request) && !leads()) {
+            return CompletableFuture.completedFuture(location());
+        }
+        return switch (request.getRequestCase()) {
+            case CHANGE -> change(request.getChange()).thenApply(ClientServer::members);
+            case REPLACE_STORAGE ->
+                replica.replaceStorage(PeerId.of(request.getReplaceStorage())).thenApply(ClientServer::members);
+            case TRANSFER_TO ->
+                replica.transferLeadership(PeerId.of(request.getTransferTo()))
+                        .thenApply(done -> ClientReply.newBuilder());
+            case CHECKPOINT -> checkpoint(request.getCheckpoint());
+            case READ_SNAPSHOT -> read(client, request.getReadSnapshot());
+            default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
+        };
+    }
+
+    private static ReadMode mode(ClientQuery query) {
+        return switch (query.getModeCase()) {
+            case INDEX_MIN ->
+                query.hasOfIndex()
+                        ? ReadMode.atLeast(
+                                new GroupPosition(IdentityCodec.decode(query.getOfIndex()), query.getIndexMin()))
+                        : ReadMode.atLeast(query.getIndexMin());
+            case AGE_NANOS_MAX -> ReadMode.notOlderThan(Duration.ofNanos(query.getAgeNanosMax()));
+            case LEASE -> ReadMode.LEASE;
+            case MODE_NOT_SET -> ReadMode.LINEARIZABLE;
+        };
+    }
+
+    private CompletableFuture<Membership> change(ChangeRequest change) {
+        Membership requested = MembershipCodec.decode(change.getMembership());
+        return replica.changeMembership(requested, change.getForced());
+    }
+
+    private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
+        CompletableFuture<SnapshotMeta> taken = isLinearizable
+                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
+                : replica.checkpoint();
+        return taken.thenApply(meta -> ClientReply.newBuilder()
+                .setChunk(SnapshotChunk.newBuilder().setIndex(meta.index()).setEpoch(meta.epoch())));
+    }
+
+    private CompletableFuture<ClientReply.Builder> read(PeerId client, SnapshotRequest request) {
+        if (request.getOffset() < 0 || request.getBytesMax() < 0) {
+            throw new IllegalArgumentException("the offset or the length is negative");
+        }
+        CompletableFuture<ClientReply.Builder> part = new CompletableFuture<>();
+        snapshots.onRequest(
+                client,
+                request,
+                (chunk, data) -> part.complete(
+                        room.hasRoom(client, data.length())
+                                ? value(data).setChunk(chunk)
+                                : RemoteCalls.refusal(false)));
+        return part;
+    }
+
+    private ClientReply.Builder status() {
+        Status status = replica.status();
+        Health health = replica.health();
+        MemberReport.Builder report = MemberReport.newBuilder()
+                .setSelf(context.self().value())
+                .setEngine(status.engine())
+                .setRole(status.role().name())
+                .setEpoch(status.epoch())
+                .setCommitIndex(status.commitIndex())
+                .setAppliedIndex(status.appliedIndex())
+                .setSnapshotIndex(status.snapshotIndex())
+                .setMembership(MembershipCodec.toByteString(status.membership()))
+                .setLive(health.isLive());
+        health.problem().ifPresent(report::setProblem);
+        return ClientReply.newBuilder().setStatus(report);
+    }
+
+    private static ClientReply.Builder members(Membership members) {
+        return ClientReply.newBuilder().setValue(MembershipCodec.toByteString(members));
+    }
+
+    /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
+    private ClientReply.Builder answer(PeerId client, Bytes value) {
+        if (sessions.fitsFrame(value)) {
+            room.requireForAnswer(client, value.length());
+        }
+        return value(value);
+    }
+
+    private ClientReply.Builder value(Bytes value) {
+        if (!sessions.fitsFrame(value)) {
+            throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
+        }
+        return ClientReply.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(value.asByteBuffer()));
+    }
+
+    private static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof AnswerRoom.Missing missing) {
+            return RemoteCalls.refusal(missing.isOverloaded());
+        }
+        String message = cause instanceof ConsensusException
+                ? String.valueOf(cause.getMessage())
+                : ForeignText.line(cause.toString());
+        return ClientReply.newBuilder()
+                .setFailure(
+                        ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));
+    }
+
+    private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {
+        if (cause instanceof ConsensusException.ChangeRefused) {
+            return ClientFailure.Kind.REFUSED;
+        } else if (cause instanceof ConsensusException.TooLarge) {
+            return ClientFailure.Kind.TOO_LARGE;
+        } else if (!(cause instanceof ConsensusException) || cause instanceof ConsensusException.Rejected) {
+            return ClientFailure.Kind.REJECTED;
+        }
+        // A replica that stops may have begun the change.
+        boolean isUnknown = RemoteCalls.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
+        return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
+    }
+}

@@ -1,0 +1,177 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import io.consenso.PeerId;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.RemoteSessions;
+import io.consenso.runtime.proto.ClientFailure;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.spi.MemoryBudget;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The queries and administrative calls of remote clients that are in progress on one replica. Limits them, and
+ * recognizes repetitions. Thread-safe.
+ */
+final class RemoteCalls {
+    /** A client repeats a request if the reply is lost. This many changes are then not executed again. */
+    private static final int FINISHED_MAX = 1_024;
+
+    private static final int ADMIN_CALLS_MAX = 1_024;
+    private static final int AWAITED_MAX = 4_096;
+
+    /** The decoded request, its futures and their callbacks. */
+    private static final int CALL_COST_BYTES = 768;
+
+    private final ReplicaContext context;
+    private final RemoteSessions sessions;
+    private final MemoryBudget.Account memory;
+    private final Map<Id, Call> calls = new ConcurrentHashMap<>();
+    private final ArrayDeque<Id> finished = new ArrayDeque<>();
+    private final CallLimit queries;
+
+    /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
+    private final CallLimit adminCalls;
+
+    private volatile boolean isClosed;
+
+    private record Id(PeerId client, long number) {}
+
+    /**
+     * @param ended completes when the call needs no memory any more
+     * @param reply completes when the transport has the reply
+     */
+    private record Call(CompletableFuture<Boolean> ended, CompletableFuture<ClientReply> reply) {}
+
+    RemoteCalls(ReplicaContext context, RemoteSessions sessions, MemoryBudget.Account memory) {
+        this.context = context;
+        this.sessions = sessions;
+        this.memory = memory;
+        ReplicaOptions options = context.options();
+        queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
+        adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
+    }
+
+    static boolean isChange(ClientRequest request) {
+        return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage();
+    }
+
+    /**
+     * Returns the reply to a request for which there is no room.
+     *
+     * @param isOverloaded whether the caller gets {@code Overloaded}. Otherwise the client repeats the request
+     */
+    static ClientReply.Builder refusal(boolean isOverloaded) {
+        return ClientReply.newBuilder()
+                .setFailure(ClientFailure.newBuilder()
+                        .setKind(ClientFailure.Kind.UNAVAILABLE)
+                        .setOverloaded(isOverloaded)
+                        .setMessage(
+                                isOverloaded
+                                        ? "the memory budget of the member has no room for this request"
+                                        : "the member has no room for this request now"));
+    }
+
+    /**
+     * Executes a request, unless it repeats one that is in progress or a recent change, or there is no room for it.
+     *
+     * @param execute returns a future that does not fail
+     */
+    void call(
+            PeerId client,
+            ClientRequest request,
+            int frameBytes,
+            Supplier<CompletableFuture<ClientReply.Builder>> execute) {
+        Id id = new Id(client, request.getId());
+        Call call = new Call(new CompletableFuture<>(), new CompletableFuture<>());
+        Call earlier = calls.putIfAbsent(id, call);
+        if (earlier != null) {
+            if (earlier.reply().isDone()) {
+                sessions.send(client, earlier.reply().join().toBuilder());
+            }
+        } else if (admit(id, call, request, frameBytes)) {
+            boolean isKept = isChange(request) && context.transport().mayAdminister(client);
+            var unused = execute.get().thenAccept(reply -> finish(id, call, reply.setId(id.number()), isKept));
+        }
+    }
+
+    private boolean admit(Id id, Call call, ClientRequest request, int frameBytes) {
+        CallLimit limit = request.hasQuery() ? queries : adminCalls;
+        if (!limit.tryAcquire(frameBytes)) {
+            return refuse(id, request, false);
+        }
+        long chunkBytes = Math.min(
+                Math.max(0, request.getReadSnapshot().getBytesMax()),
+                context.options().snapshotChunkBytes());
+        long bytes = (long) frameBytes + request.getSerializedSize() + chunkBytes + CALL_COST_BYTES;
+        Optional<Runnable> release = context.node().clientMemory().tryAcquireForCall(id.client(), memory, bytes);
+        if (release.isEmpty()) {
+            limit.release(frameBytes);
+            return refuse(id, request, request.hasQuery() && !isClosed);
+        }
+        var unused = call.ended().thenRun(() -> {
+            limit.release(frameBytes);
+            release.get().run();
+        });
+        if (isClosed) {
+            call.ended().complete(true);
+        }
+        return true;
+    }
+
+    /** A change gets no refusal, because a repetition that is under way may still be executed. */
+    private boolean refuse(Id id, ClientRequest request, boolean isOverloaded) {
+        if (!isChange(request)) {
+            sessions.send(id.client(), refusal(isOverloaded).setId(id.number()));
+        }
+        calls.remove(id);
+        return false;
+    }
+
+    private void finish(Id id, Call call, ClientReply.Builder reply, boolean isKept) {
+        call.ended().complete(true);
+        try {
+            sessions.send(id.client(), reply);
+        } finally {
+            if (isKept) {
+                call.reply().complete(reply.build());
+                keep(id);
+            } else {
+                calls.remove(id);
+            }
+        }
+    }
+
+    private synchronized void keep(Id id) {
+        finished.add(id);
+        if (finished.size() > FINISHED_MAX) {
+            calls.remove(finished.remove());
+        }
+    }
+
+    /** Returns those of the requests that are not in progress. */
+    List<Long> missing(PeerId client, List<Long> awaited) {
+        return awaited.stream()
+                .limit(AWAITED_MAX)
+                .filter(number -> {
+                    Call call = calls.get(new Id(client, number));
+                    return call == null || call.reply().isDone();
+                })
+                .toList();
+    }
+
+    /** Releases the memory of the calls that a closed replica will not answer. */
+    void close() {
+        isClosed = true;
+        calls.values().forEach(call -> call.ended().complete(true));
+    }
+}

@@ -1,0 +1,32 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import io.consenso.Bytes;
+import io.consenso.Health;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.SnapshotMeta;
+import io.consenso.Status;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of a replica that remote clients can make. They behave like those of the public class. */
+public interface ServedReplica {
+    /** @param remoteCheck throws if the query should not run any more; null for a query of this process */
+    CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck);
+
+    CompletableFuture<SnapshotMeta> checkpoint();
+
+    CompletableFuture<Void> transferLeadership(PeerId to);
+
+    /** @param isForced whether the change begins even if too few of the requested voters answer */
+    CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced);
+
+    CompletableFuture<Membership> replaceStorage(PeerId peer);
+
+    Status status();
+
+    Health health();
+}

@@ -1,0 +1,211 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.repair;
+
+import io.consenso.LogPosition;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.spi.Log;
+import io.consenso.spi.MalformedFrameException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the place of the engine while a replica replaces damaged data, so the replica neither votes nor acknowledges
+ * (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018). Loop lane only.
+ *
+ * <ol>
+ *   <li>It waits until the state machine and the disk have finished the work of the last engine.
+ *   <li>It stores a snapshot that covers the damage: of its own state if that suffices, else of a peer.
+ *   <li>It compacts the log up to this snapshot. A new engine can then start, as after a restart.
+ * </ol>
+ *
+ * <p>Each step follows from what is stored, so a repair that a crash has ended continues at the next start.
+ */
+public final class Repair<M> extends IdleEngine<M> {
+    private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
+    private static final int QUESTIONS_PER_ELECTION_TIMEOUT = 4;
+    private static final int QUESTIONS_BEFORE_WARNING = 40;
+
+    private final Parts parts;
+    private final StoredDamage.Peers peers;
+    private final SnapshotSearch search;
+    private final Progress before;
+    private final String cause;
+    private final long retryNanos;
+
+    private long nowNanos;
+    private long askAtNanos = Long.MIN_VALUE;
+    private long questions;
+    private long batches;
+    private Optional<Progress.Fetch> fetch = Optional.empty();
+    private Optional<SnapshotMeta> snapshot = Optional.empty();
+    private boolean isPolled;
+    private boolean isFinished;
+    private volatile boolean isApplyPaused;
+    private volatile String step = "waits for its state machine and its disk";
+
+    /**
+     * What a repair works with.
+     *
+     * @param wake runs the loop
+     */
+    public record Parts(
+            ReplicaContext replica,
+            EngineFactory<?> protocol,
+            StoredDamage damage,
+            ReplicaLog log,
+            ApplyLane apply,
+            SnapshotDemand demand,
+            FrameSender frames,
+            Runnable wake) {}
+
+    /**
+     * @param before the last state of the protocol
+     */
+    public Repair(Parts parts, StoredDamage.Peers peers, Progress before) {
+        super(before);
+        this.parts = parts;
+        this.peers = peers;
+        this.before = before;
+        search = new SnapshotSearch(parts.replica(), parts.frames(), peers.withData());
+        cause = parts.damage().cause();
+        retryNanos = parts.protocol().electionTimeout().toNanos() / QUESTIONS_PER_ELECTION_TIMEOUT;
+        LOG.warn(
+                "{}: repairs damaged data, and takes no part in its group meanwhile: {}",
+                parts.replica().name(),
+                cause);
+        parts.apply().pause();
+    }
+
+    /** Returns what is damaged, and what the replica does about it. Any thread. */
+    public String describe() {
+        return "repairs damaged data (" + cause + "): " + step;
+    }
+
+    /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
+    public boolean coversNewDamage() {
+        long applied = parts.apply().applied().index();
+        return applied < parts.damage().neededIndex() && parts.damage().isRepairable(applied, peers);
+    }
+
+    /** Returns whether an engine can start. */
+    public boolean isFinished() {
+        return isFinished && parts.log().isWritten();
+    }
+
+    /** Returns the snapshot of the applied state with which the engine starts; empty if it applies the whole log. */
+    public Optional<SnapshotMeta> snapshot() {
+        return snapshot;
+    }
+
+    public void onAnswer(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
+        search.onAnswer(from, answer, nowNanos);
+    }
+
+    @Override
+    public void tick(long now) {
+        nowNanos = now;
+    }
+
+    @Override
+    public void receive(PeerId from, M message) {
+        search.heard(from);
+    }
+
+    @Override
+    public void disconnected(PeerId peer) {
+        search.disconnected(peer);
+    }
+
+    @Override
+    public void fetchFailed(Progress.Fetch failed) {
+        search.failed(failed);
+    }
+
+    @Override
+    public Ready<M> poll() {
+        if (!isPolled) {
+            // Not in the constructor, which may run before the loop is complete.
+            isPolled = true;
+            parts.apply().afterCurrentWork(() -> {
+                isApplyPaused = true;
+                parts.wake().run();
+            });
+        }
+        isFinished = false;
+        Log.Batch change = isApplyPaused && parts.log().isWritten() ? advance() : Log.Batch.EMPTY;
+        batches += change.isEmpty() ? 0 : 1;
+        Progress progress = new Progress(
+                before.role() == Role.LEADER || before.role() == Role.CANDIDATE ? Role.FOLLOWER : before.role(),
+                before.epoch(),
+                Optional.empty(),
+                Math.max(before.commitIndex(), parts.apply().applied().index()),
+                peers.members(),
+                List.of(),
+                List.of(),
+                List.of(),
+                fetch,
+                Optional.empty());
+        long wakeAt = isFinished ? nowNanos : askAtNanos > nowNanos ? askAtNanos : nowNanos + retryNanos;
+        return new Ready<>(batches, change, List.of(), List.of(), progress, wakeAt);
+    }
+
+    private Log.Batch advance() {
+        LogPosition applied = parts.apply().applied();
+        long needed = parts.damage().neededIndex();
+        snapshot = parts.demand().covering(0);
+        long stored = snapshot.map(SnapshotMeta::index).orElse(0L);
+        fetch = applied.index() < needed ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
+        if (applied.index() < needed) {
+            seek(needed, applied.index());
+        } else if (stored < applied.index()) {
+            step = "takes a snapshot";
+            parts.demand().take();
+        } else if (stored > applied.index()) {
+            step = "restores a snapshot";
+        } else if (parts.log().tail().floor().index() < stored) {
+            step = "compacts its log";
+            return parts.protocol().repair(parts.log().tail(), applied);
+        } else {
+            isFinished = true;
+        }
+        return Log.Batch.EMPTY;
+    }
+
+    /** A witness must not know more than the members with data. It needs only the members at its floor, if they are the same. */
+    private Progress.Fetch lowered(Progress.Fetch offer, long needed) {
+        LogPosition floor = parts.log().tail().floor();
+        Membership members = offer.meta().membership();
+        return parts.log().stored().isOfWitness() && needed == floor.index() && members.index() <= needed
+                ? new Progress.Fetch(offer.from(), new SnapshotMeta(needed, floor.epoch(), members))
+                : offer;
+    }
+
+    private void seek(long needed, long applied) {
+        if (!parts.damage().isRepairable(applied, peers)) {
+            throw new UncheckedIOException(parts.damage().beyondRepair());
+        }
+        step = search.describe(needed);
+        if (fetch.isEmpty() && nowNanos >= askAtNanos) {
+            askAtNanos = nowNanos + retryNanos;
+            search.askNext(needed, parts.damage().committed(before.commitIndex()), nowNanos);
+            if (++questions == QUESTIONS_BEFORE_WARNING) {
+                LOG.warn("{}: still {}", parts.replica().name(), describe());
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.repair;
+
+import io.consenso.LogPosition;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotNeed;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.runtime.proto.SnapshotSupply;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Asks the peers in turn for a snapshot that replaces damaged data. {@link SnapshotSupplier} answers. Loop lane only.
+ *
+ * <p>The question is a field of the request for a chunk, which every build accepts.
+ */
+public final class SnapshotSearch {
+    /** An older build delays its snapshots for some seconds after each request, so it is asked rarely. */
+    private static final long OLD_BUILD_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final ReplicaContext context;
+    private final FrameSender frames;
+    private final NavigableSet<PeerId> peers;
+
+    /** The peers that have not understood the question, and when to ask them again. */
+    private final Map<PeerId, Long> oldBuilds = new TreeMap<>();
+
+    private PeerId lastAsked;
+    private Optional<Fetch> found = Optional.empty();
+
+    /** The highest commit index that a peer has reported; negative before the first answer. */
+    private long commitIndex = -1;
+
+    SnapshotSearch(ReplicaContext context, FrameSender frames, Collection<PeerId> peers) {
+        this.context = context;
+        this.frames = frames;
+        this.peers = new TreeSet<>(peers);
+        lastAsked = context.self();
+    }
+
+    /** Adds a peer that the damaged data may have named. */
+    void heard(PeerId peer) {
+        peers.add(peer);
+    }
+
+    /** Forgets the build of a peer, because it may return with another one. */
+    void disconnected(PeerId peer) {
+        oldBuilds.remove(peer);
+    }
+
+    /** Returns a snapshot that contains this entry, if a peer has offered one. */
+    Optional<Fetch> found(long index) {
+        found = found.filter(fetch -> fetch.meta().index() >= index);
+        return found;
+    }
+
+    void failed(Fetch fetch) {
+        found = found.filter(wanted -> !wanted.equals(fetch));
+    }
+
+    /** Asks the next peer for a snapshot that contains this entry. */
+    void askNext(long index, List<LogPosition> committed, long nowNanos) {
+        oldBuilds.values().removeIf(until -> until <= nowNanos);
+        List<PeerId> able =
+                peers.stream().filter(peer -> !oldBuilds.containsKey(peer)).toList();
+        if (able.isEmpty()) {
+            return;
+        }
+        lastAsked = able.stream()
+                .filter(peer -> peer.compareTo(lastAsked) > 0)
+                .findFirst()
+                .orElse(able.get(0));
+        SnapshotNeed.Builder need = SnapshotNeed.newBuilder()
+                .setIdentity(IdentityCodec.encode(context.identity().get().orElseThrow()))
+                .setIndexMin(index);
+        committed.forEach(position ->
+                need.addCommitted(LogEnd.newBuilder().setIndex(position.index()).setEpoch(position.epoch())));
+        SnapshotRequest request = SnapshotRequest.newBuilder().setNeed(need).build();
+        frames.sendToAnyStorage(lastAsked, Envelope.Kind.SNAPSHOT_REQUEST, Frame.of(Headers.encode(request)));
+    }
+
+    /** Returns whether the chunk answers the question. A chunk of a snapshot has an index. */
+    public static boolean isAnswer(SnapshotChunk chunk) {
+        return chunk.getIndex() == 0;
+    }
+
+    void onAnswer(PeerId from, SnapshotChunk answer, long nowNanos) throws MalformedFrameException {
+        if (!answer.hasSupply()) {
+            oldBuilds.put(from, nowNanos + OLD_BUILD_PAUSE_NANOS);
+            return;
+        }
+        SnapshotSupply supply = answer.getSupply();
+        if (IdentityCodec.decode(supply.getIdentity())
+                .differsFrom(context.identity().get().orElseThrow())) {
+            return;
+        }
+        commitIndex = Math.max(commitIndex, answer.getCommitIndex());
+        if (found.isEmpty() && supply.hasMembership()) {
+            found = Optional.of(new Fetch(from, snapshotOf(supply)));
+        }
+    }
+
+    private static SnapshotMeta snapshotOf(SnapshotSupply supply) throws MalformedFrameException {
+        try {
+            return new SnapshotMeta(
+                    supply.getIndex(), supply.getEpoch(), MembershipCodec.decode(supply.getMembership()));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedFrameException("invalid offer of a snapshot: " + e.getMessage());
+        }
+    }
+
+    /** Returns how far the search for a snapshot with this entry is. */
+    String describe(long index) {
+        if (found.isPresent()) {
+            return "fetches a snapshot from " + found.get().from();
+        }
+        String old = oldBuilds.isEmpty() ? "" : "; " + oldBuilds.keySet() + " cannot send one before an upgrade";
+        if (0 <= commitIndex && commitIndex < index) {
+            return "waits until another member knows that entry " + index + " is committed" + old;
+        }
+        return "asks " + peers + " for a snapshot up to entry " + index + old;
+    }
+}

@@ -1,0 +1,87 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.repair;
+
+import io.consenso.GroupIdentity;
+import io.consenso.LogPosition;
+import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Engine;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.IdentityCodec;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotNeed;
+import io.consenso.runtime.proto.SnapshotSupply;
+import io.consenso.spi.Frame;
+import java.util.Optional;
+
+/** Answers the {@link SnapshotSearch} of a damaged peer. This needs no leader. Loop lane only. */
+public final class SnapshotSupplier {
+    private static final int EMPTY_ENTRIES_MAX = 256;
+
+    private final ReplicaContext context;
+    private final GroupSetup<?> setup;
+    private final FrameSender frames;
+    private final ApplyLane apply;
+    private final SnapshotDemand demand;
+
+    /** The highest index that a peer needs in a snapshot, since the last call of {@link #takeMissingEntries}. */
+    private long neededIndex;
+
+    public SnapshotSupplier(
+            ReplicaContext context, GroupSetup<?> setup, FrameSender frames, ApplyLane apply, SnapshotDemand demand) {
+        this.context = context;
+        this.setup = setup;
+        this.frames = frames;
+        this.apply = apply;
+        this.demand = demand;
+    }
+
+    /** Offers the newest snapshot. If it is too old, takes one for the next request. A witness has no state to offer. */
+    public void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, long commitIndex) {
+        GroupIdentity own = context.identity().get().orElseThrow();
+        if (setup.isWitness() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
+            return;
+        }
+        SnapshotSupply.Builder supply = SnapshotSupply.newBuilder().setIdentity(IdentityCodec.encode(own));
+        long index = Math.max(1, need.getIndexMin());
+        Optional<SnapshotMeta> covering = demand.covering(index);
+        if (covering.isPresent()) {
+            SnapshotMeta meta = covering.get();
+            supply.setIndex(meta.index())
+                    .setEpoch(meta.epoch())
+                    .setMembership(MembershipCodec.toByteString(meta.membership()));
+        } else if (apply.applied().index() >= index) {
+            demand.take();
+        } else {
+            neededIndex = Math.max(neededIndex, index);
+            for (LogEnd end : need.getCommittedList()) {
+                if (end.getIndex() > commitIndex && end.getEpoch() > 0) {
+                    engine.committedElsewhere(new LogPosition(end.getIndex(), end.getEpoch()));
+                }
+            }
+        }
+        SnapshotChunk answer = SnapshotChunk.newBuilder()
+                .setCommitIndex(commitIndex)
+                .setSupply(supply)
+                .build();
+        frames.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(answer)));
+    }
+
+    /**
+     * Returns how many entries without effect a leader must append, because its log ends before the entry that a peer
+     * needs. That entry of the peer was never committed, and an idle group would never reach its index.
+     */
+    public long takeMissingEntries(long lastIndex) {
+        long missing = Math.min(neededIndex - lastIndex, EMPTY_ENTRIES_MAX);
+        neededIndex = 0;
+        return missing;
+    }
+}

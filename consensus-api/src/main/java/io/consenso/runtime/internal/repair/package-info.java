@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Replaces damaged data of a replica by a snapshot. */
+@NullMarked
+package io.consenso.runtime.internal.repair;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,176 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Host;
+import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.SnapshotStore.Stored;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends chunks of this replica's newest snapshot to peers that request them. After a peer has received all chunks, it
+ * sends further requests without data until it has restored the snapshot and caught up. Until then, the log after the
+ * snapshot is kept for it.
+ */
+public final class SnapshotServer {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotServer.class);
+    private static final long SERVING_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final long DELAY_NANOS_MIN = Duration.ofMillis(1).toNanos();
+    private static final int CHUNKS_PER_SECOND_MIN = 32;
+
+    private final String name;
+    private final SnapshotStore store;
+    private final Host host;
+    private final Host.Lane lane;
+    private final int chunkBytesMax;
+    private final long bytesPerSecond;
+    private final Sender sender;
+    private final Supplier<Progress> progress;
+    private final Supplier<? extends Future<?>> newSnapshot;
+    private final Map<PeerId, Served> served = new ConcurrentHashMap<>();
+    private Future<?> replacing = CompletableFuture.completedFuture(null);
+
+    /** When the limit allows the next chunk. Guarded by this. */
+    private long nextAtNanos;
+
+    private record Served(long index, boolean isFetching, long atNanos) {}
+
+    /**
+     * @param newSnapshot takes a new snapshot to replace a damaged one
+     */
+    SnapshotServer(
+            String name,
+            SnapshotStore store,
+            Host host,
+            Host.Lane lane,
+            ReplicaOptions options,
+            Sender sender,
+            Supplier<Progress> progress,
+            Supplier<? extends Future<?>> newSnapshot) {
+        this.name = name;
+        this.store = store;
+        this.host = host;
+        this.lane = lane;
+        bytesPerSecond = options.snapshotBytesPerSecond();
+        // The peer must receive something before it repeats its requests.
+        chunkBytesMax = (int) Math.min(options.snapshotChunkBytes(), bytesPerSecond / CHUNKS_PER_SECOND_MIN + 1);
+        nextAtNanos = host.nanoTime();
+        this.sender = sender;
+        this.progress = progress;
+        this.newSnapshot = newSnapshot;
+    }
+
+    /**
+     * Returns the lowest index of a snapshot whose following entries a peer still needs. Ignores snapshots that end
+     * before {@code keptFrom}. Returns {@code Long.MAX_VALUE} if there is none. Any thread.
+     */
+    public long servedIndex(long keptFrom) {
+        return served().mapToLong(Served::index)
+                .filter(index -> index >= keptFrom)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns whether a peer is still fetching the newest snapshot. Any thread. */
+    public boolean isFetched() {
+        return served().anyMatch(Served::isFetching);
+    }
+
+    /**
+     * Returns whether a peer needs the newest snapshot or the log after it, which a newer snapshot would remove. Any
+     * thread.
+     */
+    public boolean isServing() {
+        return !served.isEmpty() && served().findAny().isPresent();
+    }
+
+    private Stream<Served> served() {
+        long now = host.nanoTime();
+        served.values().removeIf(last -> now - last.atNanos() >= SERVING_NANOS);
+        return served.values().stream();
+    }
+
+    /** Sends a chunk to a member. Runs the task when the chunk goes to the transport. */
+    public void onRequest(PeerId from, SnapshotRequest request, Runnable whenSent) {
+        onRequest(from, request, (chunk, data) -> {
+            whenSent.run();
+            sender.send(from, Envelope.Kind.SNAPSHOT_CHUNK, Frame.of(Headers.encode(chunk), data));
+        });
+    }
+
+    /** Reads a chunk as soon as the limit allows it. Any thread. */
+    public synchronized void onRequest(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
+        long now = host.nanoTime();
+        long delay = Math.max(0, nextAtNanos - now);
+        nextAtNanos = now + delay + Math.min(chunkBytesMax, request.getBytesMax()) * 1_000_000_000L / bytesPerSecond;
+        if (delay < DELAY_NANOS_MIN) {
+            lane.execute(() -> serve(from, request, reply));
+        } else {
+            lane.after(delay, () -> serve(from, request, reply));
+        }
+    }
+
+    void close() {
+        lane.close();
+    }
+
+    private void serve(PeerId from, SnapshotRequest request, BiConsumer<SnapshotChunk, Bytes> reply) {
+        SnapshotChunk.Builder chunk = SnapshotChunk.newBuilder()
+                .setIndex(request.getIndex())
+                .setEpoch(request.getEpoch())
+                .setCommitIndex(progress.get().commitIndex());
+        Optional<Stored> stored = store.latest()
+                .filter(s -> s.meta().index() == request.getIndex() && s.meta().epoch() == request.getEpoch())
+                .filter(s -> request.getOffset() <= s.length());
+        boolean isFetching =
+                stored.filter(s -> request.getOffset() < s.length()).isPresent();
+        served.put(from, new Served(request.getIndex(), isFetching, host.nanoTime()));
+        Bytes data = Bytes.EMPTY;
+        try {
+            int bytes = Math.min(chunkBytesMax, request.getBytesMax());
+            if (stored.isPresent() && bytes > 0) {
+                data = store.read(stored.get(), request.getOffset(), bytes);
+            }
+            chunk.setGone(stored.isEmpty()).setOffset(request.getOffset());
+            stored.ifPresent(s -> chunk.setLength(s.length()).setChecksum(s.checksum()));
+        } catch (IOException e) {
+            chunk.setGone(true);
+            replace(from, e);
+        }
+        reply.accept(chunk.build(), data);
+    }
+
+    /**
+     * Takes a new snapshot in place of a damaged one, which is possible because the state is still in memory. The new
+     * snapshot does not wait for the peer, because the peer waits for it.
+     */
+    private void replace(PeerId from, IOException damage) {
+        served.remove(from);
+        if (replacing.isDone()) {
+            LOG.warn("{}: cannot read the snapshot that {} has requested; taking a new one", name, from, damage);
+            replacing = newSnapshot.get();
+        }
+    }
+}

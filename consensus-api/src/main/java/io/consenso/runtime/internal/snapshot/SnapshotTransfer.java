@@ -1,0 +1,341 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.runtime.proto.Style;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Host;
+import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.SnapshotStore.Stored;
+import io.consenso.spi.SnapshotStore.Writing;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches a snapshot from a peer in several chunks. Continues after a lost message, a change of peer or a restart
+ * without fetching the received chunks again. The first request asks only for the length.
+ */
+public final class SnapshotTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
+    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
+    private static final long HOLD_NANOS = Duration.ofMillis(2_500).toNanos();
+    private static final long CAUGHT_UP_ENTRIES = 100;
+    private static final int UNANSWERED_MAX = 2;
+
+    private final String name;
+    private final boolean isWitness;
+    private final SnapshotStore store;
+    private final Host host;
+    private final Host.Lane lane;
+    private final Host.Lane holdLane;
+    private final int chunkBytesMax;
+    private final Sender sender;
+    private final Supplier<Progress> progress;
+    private final Consumer<Stored> onFetched;
+    private final Consumer<Fetch> onFailed;
+
+    private Optional<Fetch> wanted = Optional.empty();
+    private Optional<Fetch> current = Optional.empty();
+    private @Nullable Writing writing;
+    private @Nullable FetchWindow window;
+    private Optional<Stored> expected = Optional.empty();
+    private Optional<SnapshotMeta> finished = Optional.empty();
+    /** Whether a fetched snapshot is waiting for the state machine or being restored. */
+    private volatile boolean isRestoring;
+
+    private volatile boolean isStopped;
+    private long requests;
+    private long openedAtNanos;
+    private long retryNanos = RETRY_NANOS;
+    /** The number of consecutive timeouts without any reply. */
+    private int unanswered;
+
+    /** A fetched snapshot whose following entries this replica does not have yet. */
+    private volatile Optional<Fetch> held = Optional.empty();
+
+    /**
+     * @param isWitness whether this replica needs only the positions of the snapshots, not their contents
+     * @param lane writes the snapshot
+     * @param holdLane runs short tasks, which a slow disk must not delay
+     */
+    SnapshotTransfer(
+            String name,
+            boolean isWitness,
+            SnapshotStore store,
+            Host host,
+            Host.Lane lane,
+            Host.Lane holdLane,
+            int chunkBytesMax,
+            Sender sender,
+            Supplier<Progress> progress,
+            Consumer<Stored> onFetched,
+            Consumer<Fetch> onFailed) {
+        this.name = name;
+        this.isWitness = isWitness;
+        this.store = store;
+        this.host = host;
+        this.lane = lane;
+        this.holdLane = holdLane;
+        this.chunkBytesMax = chunkBytesMax;
+        this.sender = sender;
+        this.progress = progress;
+        this.onFetched = onFetched;
+        this.onFailed = onFailed;
+    }
+
+    /**
+     * Sets the snapshot that the engine needs. Called after every poll, and cheap if nothing has changed. Loop lane.
+     */
+    public void want(Optional<Fetch> fetch) {
+        if (!fetch.equals(wanted)) {
+            wanted = fetch;
+            lane.execute(() -> begin(fetch));
+        }
+    }
+
+    /** Runs the task after the chunks that have arrived so far are handled. Any thread. */
+    public void afterChunks(Runnable task) {
+        lane.execute(task);
+    }
+
+    /**
+     * Reports that the state machine has restored the last fetched snapshot. Only now may another one replace it. Loop
+     * lane.
+     */
+    public void restored() {
+        isRestoring = false;
+        wanted = Optional.empty();
+    }
+
+    /** Reports that the last fetched snapshot cannot be restored, so that it is fetched again. Loop lane. */
+    public void lost() {
+        lane.execute(() -> finished = Optional.empty());
+        restored();
+    }
+
+    public void onChunk(PeerId from, SnapshotChunk chunk, Bytes data) {
+        long commitIndex = progress.get().commitIndex();
+        boolean isLeader = progress.get().leader().equals(Optional.of(from));
+        if (isLeader
+                && held.filter(fetch -> commitIndex >= fetch.meta().index()).isPresent()
+                && commitIndex + CAUGHT_UP_ENTRIES >= chunk.getCommitIndex()) {
+            held = Optional.empty();
+        }
+        lane.execute(() -> {
+            try {
+                receive(from, chunk, data);
+            } catch (IOException e) {
+                LOG.warn("{}: fetching a snapshot from {} failed; retrying", name, from, e);
+                abandon();
+            }
+        });
+    }
+
+    /** Stops fetching, and stops asking peers to keep their logs. Loop lane. */
+    public void stop() {
+        isStopped = true;
+        want(Optional.empty());
+    }
+
+    /** Stops fetching and ends the lane that writes snapshots. */
+    void close() {
+        lane.execute(() -> begin(Optional.empty()));
+        lane.close();
+    }
+
+    private void begin(Optional<Fetch> fetch) {
+        if (isRestoring && fetch.isPresent()) {
+            return;
+        }
+        current = fetch;
+        requests++;
+        // The store keeps the received chunks. Requests to another peer may never be answered.
+        closeWriting();
+        if (fetch.isPresent() && !isFinished() && isWitness) {
+            finishWithoutData(fetch.get().meta());
+        } else if (fetch.isPresent() && !isFinished()) {
+            LOG.info(
+                    "{}: fetching the snapshot at {} from {}",
+                    name,
+                    fetch.get().meta().index(),
+                    fetch.get().from());
+            retryNanos = RETRY_NANOS;
+            unanswered = 0;
+            request();
+        }
+    }
+
+    /** Stores an empty snapshot instead of fetching the offered one. */
+    private void finishWithoutData(SnapshotMeta meta) {
+        try (Writing empty = store.create(meta)) {
+            SnapshotHeader.newBuilder().setStyle(Style.WITNESS).build().writeDelimitedTo(empty.out());
+            restore(empty, meta);
+        } catch (IOException e) {
+            LOG.warn("{}: writing an empty snapshot failed; retrying", name, e);
+            abandon();
+        }
+    }
+
+    private void request() {
+        Fetch fetch = current.orElseThrow();
+        long now = host.nanoTime();
+        long waitNanos;
+        if (window == null) {
+            openedAtNanos = now;
+            send(fetch.from(), fetch.meta(), new FetchWindow.Chunk(0, 0));
+            waitNanos = retryNanos;
+            retryNanos = Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
+        } else {
+            window.due(now).forEach(chunk -> send(fetch.from(), fetch.meta(), chunk));
+            waitNanos = window.waitNanos(now);
+        }
+        long number = ++requests;
+        lane.after(waitNanos, () -> {
+            if (number == requests && current.isPresent() && !isFinished()) {
+                unanswered++;
+                if (unanswered == UNANSWERED_MAX) {
+                    onFailed.accept(current.get());
+                }
+                request();
+            }
+        });
+    }
+
+    private void send(PeerId to, SnapshotMeta meta, FetchWindow.Chunk chunk) {
+        SnapshotRequest request = SnapshotRequest.newBuilder()
+                .setIndex(meta.index())
+                .setEpoch(meta.epoch())
+                .setOffset(chunk.offset())
+                .setBytesMax(chunk.bytes())
+                .build();
+        sender.send(to, Envelope.Kind.SNAPSHOT_REQUEST, Frame.of(Headers.encode(request)));
+    }
+
+    private boolean isFinished() {
+        return current.map(Fetch::meta).equals(finished);
+    }
+
+    private void receive(PeerId from, SnapshotChunk chunk, Bytes data) throws IOException {
+        if (current.isEmpty() || isFinished()) {
+            return;
+        }
+        SnapshotMeta meta = current.get().meta();
+        boolean asked = current.get().from().equals(from)
+                && chunk.getIndex() == meta.index()
+                && chunk.getEpoch() == meta.epoch();
+        if (!asked) {
+            return;
+        }
+        if (chunk.getGone()) {
+            onFailed.accept(current.get());
+            return;
+        }
+        unanswered = 0;
+        Stored offered = new Stored(meta, chunk.getLength(), chunk.getChecksum());
+        if (writing == null || window == null || !expected.equals(Optional.of(offered))) {
+            closeWriting();
+            writing = store.fetch(offered);
+            expected = Optional.of(offered);
+            window = new FetchWindow(
+                    offered.length(), writing.position(), chunkBytesMax, host.nanoTime() - openedAtNanos);
+        }
+        for (Bytes ready : window.arrived(chunk.getOffset(), data, host.nanoTime())) {
+            ready.writeTo(writing.out());
+        }
+        if (writing.position() < offered.length()) {
+            request();
+        } else {
+            finish(writing);
+        }
+    }
+
+    private void finish(Writing complete) throws IOException {
+        Optional<Fetch> fetch = current;
+        // After a failed commit, the requests to keep the log are already being sent.
+        if (!held.equals(fetch)) {
+            held = fetch;
+            long length = expected.orElseThrow().length();
+            holdLane.execute(() -> hold(fetch, length));
+        }
+        restore(complete, expected.orElseThrow().meta());
+    }
+
+    private void restore(Writing complete, SnapshotMeta meta) throws IOException {
+        Optional<Stored> newer = store.latest().filter(own -> own.meta().index() >= meta.index());
+        Stored stored = newer.isPresent() ? newer.get() : complete.commit();
+        closeWriting();
+        finished = Optional.of(meta);
+        isRestoring = true;
+        onFetched.accept(stored);
+    }
+
+    /**
+     * Asks the source of the snapshot and the leader to keep the entries after it, until the state machine has restored
+     * it and the log has caught up. Syncing and restoring may take long. Without these requests, the entries might be
+     * deleted, and this replica would need another snapshot each time.
+     */
+    private void hold(Optional<Fetch> fetch, long length) {
+        // A leader already has all entries.
+        if (!isStopped
+                && fetch.isPresent()
+                && held.equals(fetch)
+                && progress.get().role() != Role.LEADER) {
+            PeerId source = fetch.get().from();
+            FetchWindow.Chunk none = new FetchWindow.Chunk(length, 0);
+            send(source, fetch.get().meta(), none);
+            progress.get()
+                    .leader()
+                    .filter(leader -> !leader.equals(source))
+                    .ifPresent(leader -> send(leader, fetch.get().meta(), none));
+            holdLane.after(HOLD_NANOS, () -> hold(fetch, length));
+        }
+    }
+
+    /**
+     * Starts again after a pause. Parts that arrive during the pause are ignored. Otherwise each of them could cause
+     * another restart.
+     */
+    private void abandon() {
+        closeWriting();
+        Optional<Fetch> failed = current;
+        current = Optional.empty();
+        long number = ++requests;
+        lane.after(RETRY_NANOS, () -> {
+            if (number == requests) {
+                begin(failed);
+            }
+        });
+    }
+
+    private void closeWriting() {
+        try {
+            if (writing != null) {
+                writing.close();
+            }
+        } catch (IOException e) {
+            LOG.warn("{}: closing an unfinished snapshot failed", name, e);
+        }
+        writing = null;
+        window = null;
+        expected = Optional.empty();
+    }
+}

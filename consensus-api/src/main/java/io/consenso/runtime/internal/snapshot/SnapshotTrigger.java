@@ -1,0 +1,202 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.runtime.ReplicaOptions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * Decides when the next snapshot is due: after a number of entries, a number of bytes or a time since the last one.
+ * Apply lane only.
+ *
+ * <p>The replicas of a group should not capture their states at the same entry. Each replica therefore shifts its
+ * intervals by a different fraction. For entries and bytes, which are counted from the beginning of the log, a snapshot
+ * is due each time the shifted count passes a multiple of the interval.
+ *
+ * <p>A large snapshot is replaced only when the log has grown by about its length, or after the time. Otherwise
+ * the disk would write much more for snapshots than for the log.
+ */
+public final class SnapshotTrigger {
+    public static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long RETRY_NANOS_MAX = Duration.ofMinutes(10).toNanos();
+
+    private final ReplicaOptions options;
+    private final double share;
+    private Extent applied = Extent.NONE;
+    private Marks marks = Marks.at(Extent.NONE);
+    private Marks marksBefore = marks;
+    private long snapshotLength;
+    private long sinceNanos;
+    private boolean inProgress;
+    private boolean isRetry;
+    private long retryNanos = RETRY_NANOS;
+
+    /** The length of the log from its beginning to a position. */
+    private record Extent(long index, long bytes) {
+        static final Extent NONE = new Extent(0, 0);
+    }
+
+    /**
+     * Two positions in the log.
+     *
+     * @param captured the position of the last captured state
+     * @param keptFrom the position of the same or an older snapshot; the log after it may be kept for peers
+     */
+    private record Marks(Extent captured, Extent keptFrom) {
+        static Marks at(Extent extent) {
+            return new Marks(extent, extent);
+        }
+    }
+
+    public SnapshotTrigger(ReplicaOptions options, PeerId self, Optional<Membership> founders, long nowNanos) {
+        this.options = options;
+        share = founders.map(members -> shareBefore(self, members.voters())).orElse(0.0);
+        sinceNanos = nowNanos;
+    }
+
+    private static double shareBefore(PeerId self, SortedSet<PeerId> voters) {
+        return (double) voters.headSet(self).size() / voters.size();
+    }
+
+    public void applied(long index, int entryBytes) {
+        applied = new Extent(index, applied.bytes() + entryBytes);
+    }
+
+    /**
+     * Returns the size of all applied entries since the beginning of the log. Snapshots contain it for
+     * {@link #restored}.
+     */
+    public long bytes() {
+        return applied.bytes();
+    }
+
+    /**
+     * Returns whether a snapshot must be taken now. If so, it counts as started.
+     *
+     * @param asked whether the application has requested a snapshot
+     * @param isServed whether a peer needs the newest snapshot or the log after it
+     */
+    public boolean begin(boolean asked, boolean isServed, long nowNanos) {
+        if (inProgress || (!asked && !isDue(nowNanos))) {
+            return false;
+        }
+        inProgress = true;
+        marksBefore = marks;
+        if (isOverdue()) {
+            marks = Marks.at(applied);
+        } else {
+            // A peer may begin to fetch the newest snapshot while the next one is written.
+            marks = new Marks(applied, isServed ? marks.keptFrom() : marks.captured());
+        }
+        sinceNanos = nowNanos;
+        return true;
+    }
+
+    /**
+     * The part of the log that stays after a snapshot.
+     *
+     * @param trailingFrom the entries after this index always stay
+     * @param servedFrom the entries after this index stay if a peer needs them
+     */
+    public record Kept(long trailingFrom, long servedFrom) {}
+
+    /** Returns what stays after the snapshot that has just begun. Assumes that recent entries have the same size. */
+    public Kept kept() {
+        Extent before = marksBefore.captured();
+        long entryBytes = (applied.bytes() - before.bytes()) / Math.max(1, applied.index() - before.index());
+        long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
+        return new Kept(
+                Math.max(0, applied.index() - trailing), marks.keptFrom().index());
+    }
+
+    private boolean isDue(long nowNanos) {
+        if (isRetry) {
+            return nowNanos - sinceNanos >= retryNanos;
+        }
+        boolean isLogLong =
+                isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
+                        || isComplete(options.snapshotBytes(), marks.captured().bytes(), applied.bytes());
+        boolean isWorthWriting = applied.bytes() - marks.captured().bytes() >= distanceMin();
+        return (isLogLong && isWorthWriting) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
+    }
+
+    /** Returns how many bytes of log must be between two snapshots. */
+    private long distanceMin() {
+        return snapshotLength > options.largeSnapshotBytes() ? staggered(snapshotLength) : 0;
+    }
+
+    private boolean isComplete(long interval, long from, long to) {
+        long ahead = (long) (interval * share);
+        return (to + ahead) / interval > (from + ahead) / interval;
+    }
+
+    private boolean hasNewEntries() {
+        return applied.index() > marks.captured().index();
+    }
+
+    private long intervalNanos() {
+        return staggered(options.snapshotInterval().toNanos());
+    }
+
+    private long staggered(long interval) {
+        return interval - (long) (interval * share / 4);
+    }
+
+    /**
+     * Returns whether the log that is kept for peers has reached its maximum size. The next snapshot must then not wait
+     * for the peers any longer.
+     */
+    public boolean isOverdue() {
+        // The log of two large snapshots may have been written before the peer began.
+        return applied.bytes() - marks.keptFrom().bytes() - 2 * distanceMin() >= options.catchUpBytesMax();
+    }
+
+    /** Returns whether a snapshot will become due after some time, without further entries. */
+    public boolean isArmed() {
+        return !inProgress && (isRetry || hasNewEntries());
+    }
+
+    /**
+     * Returns the time until a snapshot becomes due. If that time has passed but no snapshot was started, returns the
+     * time until the next check.
+     */
+    public long intervalLeftNanos(long nowNanos) {
+        long interval = isRetry ? retryNanos : intervalNanos();
+        return Math.max(sinceNanos + interval - nowNanos, Math.min(interval, LOOK_AGAIN_NANOS));
+    }
+
+    /** Reports that the snapshot, or a newer one, is durable and has this length. */
+    public void finished(long length, long nowNanos) {
+        snapshotLength = length;
+        inProgress = false;
+        isRetry = false;
+        retryNanos = RETRY_NANOS;
+        sinceNanos = nowNanos;
+    }
+
+    /**
+     * Reports that capturing or writing the snapshot has failed. A new one is due after a pause, which doubles with
+     * each failure.
+     */
+    public void failed(long nowNanos) {
+        inProgress = false;
+        marks = marksBefore;
+        retryNanos = isRetry ? Math.min(RETRY_NANOS_MAX, 2 * retryNanos) : RETRY_NANOS;
+        isRetry = true;
+        sinceNanos = nowNanos;
+    }
+
+    /** Reports that the state was restored from a snapshot of this length. */
+    public void restored(long index, long bytes, long length, long nowNanos) {
+        snapshotLength = length;
+        applied = new Extent(index, bytes);
+        marks = Marks.at(applied);
+        marksBefore = marks;
+        sinceNanos = nowNanos;
+    }
+}

@@ -1,0 +1,109 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Host;
+import io.consenso.spi.SnapshotStore;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes captured states to the store. This runs on the lane that also writes fetched snapshots, so the apply lane does
+ * not wait. If writing fails, the snapshot is discarded and a new one is taken after a pause.
+ */
+public final class SnapshotWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+    private static final int BUFFER_BYTES = 8 << 10;
+
+    private final String name;
+    private final SnapshotStore store;
+    private final Host.Lane lane;
+    private final Callbacks callbacks;
+
+    SnapshotWriter(String name, SnapshotStore store, Host.Lane lane, Callbacks callbacks) {
+        this.name = name;
+        this.store = store;
+        this.lane = lane;
+        this.callbacks = callbacks;
+    }
+
+    /**
+     * Writes a snapshot.
+     *
+     * <p>If a newer snapshot was fetched in the meantime, this one is discarded. Neither is then passed to
+     * {@code onStored}, because the fetched one is reported after it is restored.
+     *
+     * @param checkpoints completed with the newest snapshot after this one is written; failed if writing fails
+     * @param onStored called before the checkpoints are completed, if this snapshot was stored
+     * @param onFinished called last, with this or a newer snapshot if it is durable
+     */
+    public void write(
+            SnapshotMeta meta,
+            SnapshotHeader header,
+            ReplicatedState.Snapshot state,
+            List<CompletableFuture<SnapshotMeta>> checkpoints,
+            Consumer<SnapshotMeta> onStored,
+            Consumer<Optional<SnapshotStore.Stored>> onFinished) {
+        lane.execute(() -> {
+            Optional<SnapshotStore.Stored> durable = Optional.empty();
+            try {
+                if (writeNow(meta, header, state)) {
+                    onStored.accept(meta);
+                }
+                durable = store.latest();
+                SnapshotMeta newest = durable.orElseThrow().meta();
+                checkpoints.forEach(future -> callbacks.complete(() -> future.complete(newest)));
+            } catch (Throwable t) {
+                LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
+                checkpoints.forEach(future -> callbacks.fail(future, t));
+            } finally {
+                release(state);
+                onFinished.accept(durable);
+            }
+        });
+    }
+
+    private boolean writeNow(SnapshotMeta meta, SnapshotHeader header, ReplicatedState.Snapshot state)
+            throws IOException {
+        try (SnapshotStore.Writing writing = store.create(meta)) {
+            OutputStream out = new BufferedOutputStream(writing.out(), BUFFER_BYTES);
+            header.writeDelimitedTo(out);
+            SnapshotCodec.writeState(header, state, out);
+            out.flush();
+            boolean isNewest = isNewest(meta);
+            if (isNewest) {
+                writing.commit();
+            }
+            return isNewest;
+        }
+    }
+
+    /**
+     * Returns whether no newer snapshot was fetched in the meantime. A newer one must not be replaced, because the log
+     * before it may already be deleted. A stored snapshot with the same index is replaced, because it may be damaged.
+     */
+    private boolean isNewest(SnapshotMeta meta) {
+        return store.latest()
+                .map(newest -> newest.meta().index() <= meta.index())
+                .orElse(true);
+    }
+
+    private void release(ReplicatedState.Snapshot state) {
+        try {
+            state.release();
+        } catch (Exception e) {
+            LOG.warn("{}: a snapshot's release() threw", name, e);
+        }
+    }
+}

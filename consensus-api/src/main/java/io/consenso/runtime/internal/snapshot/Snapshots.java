@@ -1,0 +1,72 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
+import io.consenso.spi.SnapshotStore;
+import java.util.concurrent.Future;
+
+/**
+ * Stores, sends and fetches the snapshots of a replica.
+ *
+ * @param store contains the snapshots
+ * @param writer writes snapshots of this replica to the store
+ * @param server sends snapshots to peers
+ * @param transfer fetches snapshots from peers
+ */
+public record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
+    /** Connects the snapshots to the rest of the replica. */
+    public interface Events {
+        Progress progress();
+
+        /** Takes a new snapshot to replace a damaged one. */
+        Future<?> replace();
+
+        /** A snapshot was fetched and can be restored. */
+        void fetched(SnapshotStore.Stored snapshot);
+
+        void fetchFailed(Progress.Fetch fetch);
+    }
+
+    public static Snapshots of(
+            ReplicaContext context, boolean isWitness, IntactSnapshots store, FrameSender frames, Events events) {
+        Host host = context.host();
+        Host.Lane writing = host.lane(context.name() + "-snapshot");
+        Host.Lane transferring = host.lane(context.name() + "-transfer");
+        int chunkBytesMax = (int) Math.min(
+                context.options().snapshotChunkBytes(),
+                FetchWindow.chunkBytesMax(context.node().budget()));
+        return new Snapshots(
+                store,
+                new SnapshotWriter(context.name(), store, writing, context.callbacks()),
+                new SnapshotServer(
+                        context.name(),
+                        store,
+                        host,
+                        transferring,
+                        context.options(),
+                        frames::sendToAnyStorage,
+                        events::progress,
+                        events::replace),
+                new SnapshotTransfer(
+                        context.name(),
+                        isWitness,
+                        store,
+                        host,
+                        writing,
+                        transferring,
+                        chunkBytesMax,
+                        frames::sendToAnyStorage,
+                        events::progress,
+                        events::fetched,
+                        events::fetchFailed));
+    }
+
+    public void close() {
+        server.close();
+        transfer.close();
+    }
+}

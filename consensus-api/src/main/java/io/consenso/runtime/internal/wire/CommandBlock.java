@@ -1,0 +1,121 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.wire;
+
+import io.consenso.Bytes;
+import io.consenso.runtime.proto.OpenSession;
+import io.consenso.spi.MalformedFrameException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Consecutive commands of one session, or a request to open a session. This is the form in which commands are sent and
+ * logged.
+ *
+ * @param session the session of the commands; 0 in a request to open a session
+ * @param floor the owner no longer waits for commands below this sequence number
+ * @param first the sequence number of the first command
+ * @param attempt how often the owner had sent all unanswered commands again when it sent this block
+ * @param commands the commands, each with its length as a varint. In log entries for semi-active and passive
+ *     replication, a second value follows each command: the decision or the reply
+ * @param rejections the positions of the commands for which the leader's state machine threw an exception, counted from
+ *     0; the value after each describes the exception
+ * @param open the request to open a session
+ */
+public record CommandBlock(
+        long session,
+        long floor,
+        long first,
+        int attempt,
+        Bytes commands,
+        List<Integer> rejections,
+        Optional<OpenSession> open) {
+    public static CommandBlock open(OpenSession request) {
+        return new CommandBlock(0, 0, 0, 0, Bytes.EMPTY, List.of(), Optional.of(request));
+    }
+
+    public static CommandBlock of(long session, long floor, long first, int attempt, Bytes commands) {
+        return new CommandBlock(session, floor, first, attempt, commands, List.of(), Optional.empty());
+    }
+
+    /** Returns a block of the same session with other commands. */
+    public CommandBlock with(long newFirst, Bytes newCommands) {
+        return of(session, floor, newFirst, attempt, newCommands);
+    }
+
+    /** Returns a block of the same session with the leader's results. */
+    public CommandBlock with(long newFirst, Bytes newCommands, List<Integer> newRejections) {
+        return new CommandBlock(
+                session, floor, newFirst, attempt, newCommands, List.copyOf(newRejections), Optional.empty());
+    }
+
+    public boolean isRejected(long sequence) {
+        return !rejections.isEmpty() && rejections.contains((int) (sequence - first));
+    }
+
+    /** Returns the approximate size in bytes, for memory limits. */
+    public int size() {
+        return commands.length() + 32;
+    }
+
+    /**
+     * Returns the sequence number after the last command. Throws if the commands cannot be decoded. This check is
+     * necessary before a block is logged, because no replica could apply an invalid entry.
+     */
+    public long end() throws MalformedFrameException {
+        long end = first;
+        for (LengthPrefixed reader = reader(); reader.hasNext(); end++) {
+            reader.skip();
+        }
+        return end;
+    }
+
+    public LengthPrefixed reader() {
+        return new LengthPrefixed(commands);
+    }
+
+    /** Encodes commands, each with its length. */
+    public static final class Writer {
+        private byte[] buffer;
+        private int length;
+
+        public Writer(int bytes) {
+            buffer = new byte[bytes];
+        }
+
+        public static Bytes encode(List<Bytes> pieces) {
+            int bytes = 0;
+            for (Bytes piece : pieces) {
+                bytes += encodedLength(piece);
+            }
+            Writer writer = new Writer(bytes);
+            pieces.forEach(writer::add);
+            return writer.finish();
+        }
+
+        public static int encodedLength(Bytes command) {
+            int varint = 1;
+            for (int rest = command.length() >>> 7; rest != 0; rest >>>= 7) {
+                varint++;
+            }
+            return varint + command.length();
+        }
+
+        public void add(Bytes command) {
+            int rest = command.length();
+            while (rest > 0x7f) {
+                buffer[length++] = (byte) (rest | 0x80);
+                rest >>>= 7;
+            }
+            buffer[length++] = (byte) rest;
+            command.copyTo(buffer, length);
+            length += command.length();
+        }
+
+        public Bytes finish() {
+            Bytes commands = Bytes.wrap(buffer, 0, length);
+            buffer = new byte[0];
+            return commands;
+        }
+    }
+}

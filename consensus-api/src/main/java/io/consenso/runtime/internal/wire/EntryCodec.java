@@ -1,0 +1,141 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.wire;
+
+import io.consenso.Bytes;
+import io.consenso.GroupIdentity;
+import io.consenso.Version;
+import io.consenso.runtime.proto.Block;
+import io.consenso.runtime.proto.EntryHeader;
+import io.consenso.runtime.proto.GroupVersion;
+import io.consenso.runtime.proto.Style;
+import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Encodes and decodes the payload of a COMMANDS entry: a varint length, an {@link EntryHeader} and the commands of all
+ * blocks.
+ */
+public final class EntryCodec {
+    private EntryCodec() {}
+
+    /**
+     * A decoded payload.
+     *
+     * @param timeMillis the time that the leader has set, which may be lower than that of earlier entries
+     * @param seed the seed that the leader has set
+     * @param style the replication style, which determines the content of the blocks
+     * @param base the index of the last entry that changed the state on which the updates were computed; 0 in other
+     *     styles
+     * @param version the version that the group has from this entry on; empty if the entry does not change it
+     * @param identity the identity that the group has from this entry on; empty if the entry does not change it
+     * @param blocks the blocks, in order; their bytes are slices of the payload
+     */
+    public record Batch(
+            long timeMillis,
+            long seed,
+            Style style,
+            long base,
+            Optional<Version> version,
+            Optional<GroupIdentity> identity,
+            List<CommandBlock> blocks) {}
+
+    /** Encodes commands for active replication. */
+    public static Bytes encode(Work work) {
+        return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks());
+    }
+
+    /** Encodes an entry that the leader has prepared. */
+    public static Bytes encode(Style style, PreparedEntry prepared) {
+        EntryHeader.Builder header = EntryHeader.newBuilder()
+                .setTimeMillis(prepared.timeMillis())
+                .setSeed(prepared.seed())
+                .setStyle(style)
+                .setBase(prepared.base());
+        return encode(header, prepared.blocks());
+    }
+
+    /** Encodes an entry that raises the version of the group, sets its identity at this time, or both. */
+    public static Bytes encode(Style style, Version version, Optional<GroupIdentity> identity, long timeMillis) {
+        EntryHeader.Builder header = EntryHeader.newBuilder().setStyle(style).setVersion(toProto(version));
+        identity.ifPresent(id -> header.setIdentity(IdentityCodec.encode(id)).setTimeMillis(timeMillis));
+        return Headers.encode(header.build());
+    }
+
+    public static GroupVersion toProto(Version version) {
+        return GroupVersion.newBuilder()
+                .setLibrary(version.library())
+                .setApplication(version.application())
+                .build();
+    }
+
+    /** Decodes a version. The default message is the first version. */
+    public static Version fromProto(GroupVersion version) {
+        return new Version(version.getLibrary(), version.getApplication()).union(Version.FIRST);
+    }
+
+    private static Bytes encode(EntryHeader.Builder header, List<CommandBlock> blocks) {
+        int payload = 0;
+        for (CommandBlock block : blocks) {
+            header.addBlocks(toProto(block));
+            payload += block.commands().length();
+        }
+        byte[] encoded = Headers.withRoomFor(header.build(), payload);
+        int position = encoded.length - payload;
+        for (CommandBlock block : blocks) {
+            block.commands().copyTo(encoded, position);
+            position += block.commands().length();
+        }
+        return Bytes.wrap(encoded);
+    }
+
+    public static Batch decode(Bytes payload) throws MalformedFrameException {
+        Headers.Parsed<EntryHeader> parsed = Headers.parse(payload, EntryHeader.parser());
+        EntryHeader header = parsed.header();
+        List<CommandBlock> blocks = new ArrayList<>(header.getBlocksCount());
+        Bytes rest = parsed.rest();
+        int position = 0;
+        for (Block block : header.getBlocksList()) {
+            int length = block.getBytes();
+            if (length < 0 || length > rest.length() - position) {
+                throw new MalformedFrameException(
+                        "a block of " + length + " bytes is longer than the rest of its entry");
+            }
+            blocks.add(fromProto(block, rest.slice(position, position + length)));
+            position += length;
+        }
+        return new Batch(
+                header.getTimeMillis(),
+                header.getSeed(),
+                header.getStyle(),
+                header.getBase(),
+                header.hasVersion() ? Optional.of(fromProto(header.getVersion())) : Optional.empty(),
+                header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty(),
+                blocks);
+    }
+
+    public static Block toProto(CommandBlock block) {
+        Block.Builder proto = Block.newBuilder()
+                .setSession(block.session())
+                .setFloor(block.floor())
+                .setFirstSequence(block.first())
+                .setBytes(block.commands().length())
+                .addAllRejections(block.rejections())
+                .setAttempt(block.attempt());
+        block.open().ifPresent(proto::setOpen);
+        return proto.build();
+    }
+
+    public static CommandBlock fromProto(Block block, Bytes commands) {
+        return new CommandBlock(
+                block.getSession(),
+                block.getFloor(),
+                block.getFirstSequence(),
+                block.getAttempt(),
+                commands,
+                List.copyOf(block.getRejectionsList()),
+                block.hasOpen() ? Optional.of(block.getOpen()) : Optional.empty());
+    }
+}

@@ -1,0 +1,140 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.wire;
+
+import io.consenso.Bytes;
+import io.consenso.Version;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The prefix of every frame. It contains the storage ids of the sender and the receiver. A replica may lose its storage
+ * while a frame is on its way. Frames to the old storage must not be processed with the new one, and frames from the
+ * old storage must not be processed at all.
+ *
+ * @param kind the type of the content
+ * @param storageId the sender's {@link io.consenso.spi.Storage#storageId()}
+ * @param addressee the receiver's storage id, as known to the sender, or {@link #ANY_STORAGE}
+ * @param version the version that the sender supports
+ * @param disks the state of the disks, in frames of the engine
+ * @param slowdown that of the sender's {@link EngineClock}, in frames of the engine
+ * @param content a slice of the frame
+ */
+public record Envelope(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown, Bytes content) {
+    /** The frame may be processed with any storage of the receiver. */
+    public static final long ANY_STORAGE = 0;
+
+    private static final int LENGTH = 40;
+    private static final Kind[] KINDS = Kind.values();
+
+    /**
+     * What the sender knows about the disks.
+     *
+     * @param ownCount its durable {@linkplain WriteCounts write count}
+     * @param seenCount the highest write count that it has seen of the receiver's storage
+     * @param space the flags of {@link DiskSpace}
+     */
+    public record Disks(long ownCount, long seenCount, byte space) {
+        static final Disks UNKNOWN = new Disks(0, 0, (byte) 0);
+    }
+
+    /** The type of the content. */
+    public enum Kind {
+        /** A message of the engine. */
+        ENGINE(1),
+        /** Commands for the leader. */
+        FORWARD(2),
+        /** A request for a chunk of a snapshot. */
+        SNAPSHOT_REQUEST(3),
+        /** A chunk of a snapshot. */
+        SNAPSHOT_CHUNK(4),
+        /** The receiver has sent a frame from a storage that differs from the one that the sender knows. */
+        STORAGE_MISMATCH(5),
+        /** The sender has lost the storage that the receiver knows, as its operator has confirmed. */
+        STORAGE_REPLACED(6),
+        /** The sender introduces itself. */
+        HELLO(7),
+        /** The sender has stored the receiver's storage id. This is the reply to HELLO and STORAGE_REPLACED. */
+        HELLO_CONFIRMED(8),
+        /** The receiver was started with other voters or settings than the sender. */
+        CONFIG_MISMATCH(9),
+        /** The leader asks the receiver to sleep. */
+        SLEEP(10),
+        /** The sender sleeps. This is the reply to SLEEP. */
+        ASLEEP(11),
+        /** The sender is awake and needs the leader. With content, it is one of the {@link StopNotices}. */
+        WAKE(12),
+        /** The receiver is not a member any more. This is the reply to its WAKE. */
+        REMOVED(13);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
+
+        /** Returns whether the frame has this kind, without parsing it. */
+        public boolean isOf(Bytes frame) {
+            return !frame.isEmpty() && frame.get(0) == code;
+        }
+
+        private static Kind of(byte code) throws MalformedFrameException {
+            for (Kind kind : KINDS) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new MalformedFrameException("unknown frame kind: " + code);
+        }
+    }
+
+    /** Returns the prefix for frames of one kind between two storages. */
+    public static Bytes prefix(Kind kind, long storageId, long addressee, Version version) {
+        return prefix(kind, storageId, addressee, version, Disks.UNKNOWN, 0);
+    }
+
+    /** Returns a prefix with the state of the sender. The slowdown and the flags for space share the last byte. */
+    public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown) {
+        return Bytes.wrap(ByteBuffer.allocate(LENGTH)
+                .put(kind.code)
+                .putLong(storageId)
+                .putLong(addressee)
+                .putShort((short) version.library())
+                .putInt(version.application())
+                .putLong(disks.ownCount())
+                .putLong(disks.seenCount())
+                .put((byte) (slowdown << 4 | disks.space()))
+                .array());
+    }
+
+    /** Returns whether a replica with this storage may process the frame. */
+    public boolean isFor(long storage) {
+        return addressee == ANY_STORAGE || addressee == storage;
+    }
+
+    public static Frame frame(Bytes prefix, Frame content) {
+        List<Bytes> parts = new ArrayList<>(content.parts().size() + 1);
+        parts.add(prefix);
+        parts.addAll(content.parts());
+        return new Frame(parts);
+    }
+
+    public static Envelope parse(Bytes frame) throws MalformedFrameException {
+        if (frame.length() < LENGTH) {
+            throw new MalformedFrameException("the frame is too short: " + frame.length() + " bytes");
+        }
+        ByteBuffer fields = frame.asByteBuffer();
+        int last = Byte.toUnsignedInt(fields.get(fields.position() + LENGTH - 1));
+        return new Envelope(
+                Kind.of(fields.get()),
+                fields.getLong(),
+                fields.getLong(),
+                new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt()),
+                new Disks(fields.getLong(), fields.getLong(), (byte) (last & 0xf)),
+                last >> 4,
+                frame.slice(LENGTH));
+    }
+}

@@ -1,0 +1,46 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.wire;
+
+import io.consenso.Version;
+import io.consenso.runtime.ReplicaOptions;
+import java.util.function.Predicate;
+
+/**
+ * The formats that an older build would misread, each with the {@linkplain Version#library() version of the library}
+ * that added it. A replica writes a format only if {@link #isWritten} says so, and reads the earlier formats for good.
+ * The number of a released format never changes; a new format gets the next one.
+ */
+public enum Format {
+    /** The state in a snapshot is a zlib stream. */
+    COMPRESSED_SNAPSHOTS(2, ReplicaOptions::compressSnapshots),
+
+    /** The log and the snapshots contain the ids of the group and of its history. */
+    IDENTITY(3, options -> true),
+
+    /** A request in the log closes a session. Below this version, all builds take it for a request to open one. */
+    CLOSED_SESSIONS(3, options -> true);
+
+    /** The highest version of the library that this build supports. */
+    public static final int NEWEST = values()[values().length - 1].library;
+
+    private final int library;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    private final Predicate<ReplicaOptions> isWanted;
+
+    Format(int library, Predicate<ReplicaOptions> isWanted) {
+        this.library = library;
+        this.isWanted = isWanted;
+    }
+
+    /** Returns whether all members of a group with this version can read the format. */
+    public boolean isPartOf(Version group) {
+        return group.library() >= library;
+    }
+
+    /** Returns whether a replica with these options writes the format in a group with this version. */
+    public boolean isWritten(ReplicaOptions options, Version group) {
+        return isWanted.test(options) && isPartOf(group);
+    }
+}
