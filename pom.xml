@@ -35,10 +35,11 @@
     <module>consensus-testkit</module>
     <!-- These are built two at a time. The slowest come first, so that none is left to run alone. -->
     <module>consensus-storage-rocksdb</module>
-    <module>consensus-coordination</module>
     <module>consensus-paxos</module>
-    <module>consensus-raft</module>
     <module>consensus-transport-netty</module>
+    <module>consensus-raft</module>
+    <!-- The command line needs neither of these two, so it is built beside them. -->
+    <module>consensus-coordination</module>
     <module>integrations/micrometer</module>
     <module>cli</module>
     <module>examples</module>

@@ -46,6 +46,12 @@
       <groupId>io.consenso</groupId>
       <artifactId>consensus-micrometer</artifactId>
     </dependency>
+    <!-- The examples read their options as the command consenso does, and kv recover runs it. -->
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>

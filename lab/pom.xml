@@ -49,13 +49,6 @@
       <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
-    <!-- Tests compare it with the released builds. -->
-    <dependency>
-      <groupId>io.consenso</groupId>
-      <artifactId>consensus-cli</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-base</artifactId>

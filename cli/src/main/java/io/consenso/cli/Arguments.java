@@ -2,73 +2,100 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.Addresses;
 import io.consenso.PathText;
 import io.consenso.PeerId;
 import io.consenso.Quantities;
 import io.consenso.Words;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Sets how all commands read their arguments and the environment. */
-final class Arguments {
-    private static final Set<String> FROM_ENVIRONMENT = Set.of("--at", "--group", "--cluster", "--tls", "--timeout");
-
+/** Lets a command line of picocli read addresses, durations, sizes and paths as {@code consenso} does. */
+public final class Arguments {
     private Arguments() {}
 
-    /** Applies to the subcommands that the command line has now. A value stays as it is, also with {@code @} or $. */
-    static CommandLine configure(CommandLine line, Map<String, String> environment) {
-        line.setInterpolateVariables(false);
-        // This command of picocli takes no values, and its help consists of variables.
-        line.getSubcommands().values().stream()
-                .filter(command -> command.getCommand() instanceof GenerateCompletion)
-                .forEach(command -> command.setInterpolateVariables(true));
+    /**
+     * Configures the command line and the subcommands that it has now, and returns it. A value stays as it is, also with
+     * {@code @} or $.
+     *
+     * @param unit the unit of a duration that is written without one
+     */
+    public static CommandLine configure(CommandLine line, TimeUnit unit) {
+        ITypeConverter<Long> longs = text -> number(text, Long::valueOf, 18);
+        ITypeConverter<Integer> ints = text -> number(text, Integer::valueOf, 9);
+        fixHelpOptions(line);
         return line.setExpandAtFiles(false)
+                .setInterpolateVariables(false)
                 .setSubcommandsCaseInsensitive(true)
                 .registerConverter(String.class, Words::withoutLineEnd)
-                .registerConverter(long.class, converter(Arguments::number))
+                .registerConverter(long.class, longs)
+                .registerConverter(Long.class, longs)
+                .registerConverter(int.class, ints)
+                .registerConverter(Integer.class, ints)
                 .registerConverter(PeerId.class, converter(text -> PeerId.of(text.strip())))
                 .registerConverter(Path.class, converter(PathText::parse))
-                .registerConverter(Duration.class, converter(text -> Quantities.parseDuration(text, TimeUnit.SECONDS)))
-                .setDefaultValueProvider(argument -> variable(argument, environment));
+                .registerConverter(
+                        InetSocketAddress.class, converter(text -> Addresses.parse(Addresses.withBrackets(text))))
+                .registerConverter(Duration.class, converter(text -> Quantities.parseDuration(text, unit)));
     }
 
-    /** Returns null also for a blank variable, because that is how many tools unset one. */
-    private static @Nullable String variable(ArgSpec argument, Map<String, String> environment) {
-        if (argument instanceof OptionSpec option && FROM_ENVIRONMENT.contains(option.longestName())) {
-            String value = environment.get(
-                    "CONSENSO_" + option.longestName().substring(2).toUpperCase(Locale.ROOT));
-            return value == null || value.isBlank() ? null : value;
+    /** The names of picocli's own help options are variables, which would not be expanded either. */
+    private static void fixHelpOptions(CommandLine line) {
+        CommandSpec command = line.getCommandSpec();
+        if (command.mixinStandardHelpOptions()) {
+            command.mixinStandardHelpOptions(false)
+                    .addOption(helpOption())
+                    .addOption(OptionSpec.builder("-V", "--version")
+                            .versionHelp(true)
+                            .description("Prints version information.")
+                            .build());
         }
-        return null;
+        line.getSubcommands().values().forEach(Arguments::fixHelpOptions);
     }
 
-    private static long number(String text) {
+    static OptionSpec helpOption() {
+        return OptionSpec.builder("-h", "--help")
+                .usageHelp(true)
+                .description("Shows this text.")
+                .build();
+    }
+
+    /** Converts the value of an option that is a number of bytes. */
+    public static final class Size implements ITypeConverter<Long> {
+        /** Creates the converter. picocli calls this. */
+        public Size() {}
+
+        @Override
+        public Long convert(String text) {
+            return parsed(text, Quantities::parseBytes);
+        }
+    }
+
+    private static <T> T number(String text, Function<String, T> parser, int digits) {
         try {
-            return Long.parseLong(text.strip());
+            return parser.apply(text.strip());
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a whole number of at most 18 digits", e);
+            throw new TypeConversionException("'" + text + "' is not a whole number of at most " + digits + " digits");
         }
     }
 
     private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
-        return text -> {
-            try {
-                return parser.apply(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
-        };
+        return text -> parsed(text, parser);
+    }
+
+    private static <T> T parsed(String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
     }
 }

@@ -5,12 +5,13 @@ package io.consenso.cli;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** The command line. After an error it prints one line. */
 @Command(
@@ -58,25 +59,38 @@ public final class Consenso {
 
     /** Runs the command and exits. */
     public static void main(String[] args) {
+        // A logback.xml in this jar would compete with that of a program that calls execute.
+        System.getProperties().putIfAbsent("logback.configurationFile", "logback-consenso.xml");
         System.exit(commandLine(System.getenv()).execute(args.length == 0 ? new String[] {"--help"} : args));
+    }
+
+    /**
+     * Runs a command for another program and returns the exit code. Reads no environment variables.
+     *
+     * @param program the name at the beginning of an error message
+     * @param args the command and its options, such as {@code verify} and {@code --data=/var/lib/kv}
+     */
+    public static int execute(String program, List<String> args) {
+        return commandLine(Map.of()).setCommandName(program).execute(args.toArray(String[]::new));
     }
 
     static CommandLine commandLine(Map<String, String> environment) {
         CommandLine line = new CommandLine(new Consenso());
         addHelp(line);
         line.getSubcommands().values().forEach(Consenso::addHelp);
-        return Arguments.configure(line, environment)
+        Arguments.configure(line, TimeUnit.SECONDS);
+        // This command of picocli takes no values, and its help consists of variables.
+        line.getSubcommands().values().stream()
+                .filter(command -> command.getCommand() instanceof AutoComplete.GenerateCompletion)
+                .forEach(command -> command.setInterpolateVariables(true));
+        return line.setDefaultValueProvider(new EnvironmentDefaults(environment))
                 .setParameterExceptionHandler((e, arguments) -> report(e, e.getCommandLine()))
                 .setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
     }
 
     private static void addHelp(CommandLine command) {
         if (command.getCommandSpec().findOption("--help") == null) {
-            command.getCommandSpec()
-                    .addOption(OptionSpec.builder("-h", "--help")
-                            .usageHelp(true)
-                            .description("Shows this text.")
-                            .build());
+            command.getCommandSpec().addOption(Arguments.helpOption());
         }
     }
 
@@ -87,7 +101,8 @@ public final class Consenso {
         String message = failure instanceof FileSystemException || failure.getMessage() == null
                 ? failure.toString()
                 : failure.getMessage();
-        command.getErr().println("consenso: " + ForeignText.line(message, MESSAGE_LENGTH_MAX));
+        String program = command.getCommandSpec().root().name();
+        command.getErr().println(program + ": " + ForeignText.line(message, MESSAGE_LENGTH_MAX));
         if (failure instanceof ConsensusException.OutcomeUnknown) {
             return UNKNOWN;
         }

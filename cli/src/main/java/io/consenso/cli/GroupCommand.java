@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
-import io.consenso.Addresses;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -66,20 +65,13 @@ abstract class GroupCommand extends PrintingCommand {
         Membership members = result.join();
         List<MemberRow> rows = members.members().keySet().stream()
                 .map(id -> new MemberRow(
-                        id.value(), kind(members, id), members.member(id).address()))
+                        id.value(), MemberText.kind(members, id), members.member(id).address()))
                 .toList();
         return print(
                 table(rows.stream()
                         .map(row -> List.of(row.id(), row.kind(), row.address()))
                         .toList()),
                 rows);
-    }
-
-    private static String kind(Membership members, PeerId id) {
-        if (members.isVoter(id)) {
-            return members.isWitness(id) ? "witness" : "voter";
-        }
-        return members.learners().contains(id) ? "learner" : "joining";
     }
 
     private static Membership membersWith(PeerId id, Admin admin) {
@@ -133,9 +125,7 @@ abstract class GroupCommand extends PrintingCommand {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            // Before any connection: a leader with an older build would store a mistyped address. An empty one selects
-            // the address that each transport was given.
-            address = address.isEmpty() ? address : Addresses.format(Addresses.parse(address));
+            address = MemberText.address(address);
             kind = Words.keyword("--as", kind, List.of("voter", "learner", "witness"));
             return super.call();
         }

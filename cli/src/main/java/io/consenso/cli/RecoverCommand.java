@@ -49,6 +49,12 @@ final class RecoverCommand extends DirectoryCommand {
             description = "The peers with which this node is started, including itself; commas separate them.")
     private List<String> peers;
 
+    @Option(names = "--id", paramLabel = "ID", description = "Refuses the directory of another node.")
+    private PeerId id;
+
+    @Option(names = "--engine", paramLabel = "NAME", description = "Refuses a group of another engine: raft or paxos.")
+    private String engine;
+
     @Option(names = "--yes", description = "Makes this replica the only member. Without it, nothing changes.")
     private boolean yes;
 
@@ -110,6 +116,9 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private Survivor verified(ReadOnlyStorage storage, Progress progress) throws IOException {
+        if (id != null && !id.equals(storage.self())) {
+            throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
+        }
         List<String> groups = storage.groups();
         if (group == null && groups.size() != 1) {
             throw new IllegalArgumentException(data + " has the groups " + groups + "; name one with --group");
@@ -122,8 +131,11 @@ final class RecoverCommand extends DirectoryCommand {
                     + damage.get().cause()
                     + ". Nothing has changed. Continue with another replica, or restore a backup.");
         }
-        boolean isPaxos =
-                new StoredGroup(storage, name).engine().equals(Paxos.engine().name());
+        // SurvivingReplica refuses a wrong engine.
+        String word = engine == null
+                ? new StoredGroup(storage, name).engine()
+                : Words.keyword("--engine", engine, List.of("raft", "paxos"));
+        boolean isPaxos = word.equals(Paxos.engine().name());
         return new Survivor(storage.self(), storage.cluster(), name, isPaxos ? Paxos.engine() : Raft.engine());
     }
 

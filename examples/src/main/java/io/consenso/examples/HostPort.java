@@ -13,11 +13,6 @@ import java.util.stream.Collectors;
 public final class HostPort {
     private HostPort() {}
 
-    /** Returns the unresolved address; see {@link Addresses#parse}. */
-    public static InetSocketAddress parse(String text) {
-        return Addresses.parse(Addresses.withBrackets(text));
-    }
-
     /** Parses {@code id=host:port,id=host:port}; see {@link Addresses#parsePeers}. */
     public static Map<String, InetSocketAddress> parsePeers(String text) {
         Map<String, InetSocketAddress> peers = new LinkedHashMap<>();

@@ -5,6 +5,7 @@ package io.consenso.examples.kv;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.cli.MemberText;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -86,16 +87,9 @@ final class Administration {
     /** Returns a line for each member. */
     private static String describe(Membership members) {
         return members.members().entrySet().stream()
-                .map(member -> member.getKey() + " " + part(members, member.getKey()) + " "
+                .map(member -> member.getKey() + " " + MemberText.kind(members, member.getKey()) + " "
                         + ForeignText.line(member.getValue().address()))
                 .map(String::stripTrailing)
                 .collect(Collectors.joining("\n"));
-    }
-
-    private static String part(Membership members, PeerId peer) {
-        if (members.witnesses().contains(peer)) {
-            return "witness";
-        }
-        return members.isVoter(peer) ? "voter" : members.learners().contains(peer) ? "learner" : "joining";
     }
 }

@@ -3,12 +3,13 @@
 package io.consenso.examples.kv;
 
 import io.consenso.ForeignText;
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -47,7 +48,7 @@ public final class Kv {
 
     /** Runs the command and returns the exit code. */
     static int execute(String... args) {
-        CommandLine line = Arguments.configure(new CommandLine(new Kv()));
+        CommandLine line = Arguments.configure(new CommandLine(new Kv()), TimeUnit.MILLISECONDS);
         line.setParameterExceptionHandler((e, arguments) -> complain(e, BAD_USAGE));
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (e instanceof IllegalArgumentException) {

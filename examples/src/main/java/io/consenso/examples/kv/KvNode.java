@@ -194,10 +194,6 @@ final class KvNode implements Closeable {
         return RocksOptions.builder().cluster(CLUSTER);
     }
 
-    static Node open(NettyOptions network, Path data, RocksOptions options, boolean isSwitched) throws IOException {
-        return open(network, data, options, NodeOptions.defaults(), isSwitched);
-    }
-
     /** Opens the storage first, because its message is clear if the node already runs. */
     private static Node open(
             NettyOptions network, Path data, RocksOptions options, NodeOptions limits, boolean isSwitched)

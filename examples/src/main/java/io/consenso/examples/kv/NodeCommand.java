@@ -6,7 +6,7 @@ import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Words;
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.Addresses;
 import io.consenso.ForeignText;
+import io.consenso.cli.MemberText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** A command of {@link Administration}, which it sends to a node. */
+/** Sends a Redis command of {@link Administration} to the client port of a node. */
 @NullUnmarked // picocli fills the fields
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 abstract class OperatorCommand implements Callable<Integer> {
@@ -85,9 +85,7 @@ abstract class OperatorCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException {
-            // A leader with an older build would store a mistyped address. An empty one selects that in --peers.
-            String checked = address.isEmpty() ? address : Addresses.format(Addresses.parse(address));
-            return printMembers(isWitness ? Verb.ADDWITNESS : Verb.ADDMEMBER, id, checked);
+            return printMembers(isWitness ? Verb.ADDWITNESS : Verb.ADDMEMBER, id, MemberText.address(address));
         }
     }
 

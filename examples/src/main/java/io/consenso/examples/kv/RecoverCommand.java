@@ -2,23 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.ForeignText;
+import io.consenso.cli.Consenso;
 import io.consenso.examples.Protocol;
-import io.consenso.runtime.Node;
-import io.consenso.runtime.SurvivingReplica;
-import io.consenso.storage.rocksdb.ReadOnlyStorage;
 import io.consenso.transport.netty.NettyOptions;
-import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Continues a cluster whose majority is lost with one node that still has its data. */
+/** Runs {@code consenso recover} with the options of a node, to continue a cluster whose majority is lost. */
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "recover",
@@ -66,44 +64,21 @@ final class RecoverCommand implements Callable<Integer> {
         }
         Protocol protocol = Protocol.named(engine);
         NettyOptions network = KvNode.network(id, peers, tls).build();
-        // This also refuses a directory that is in use, before anything is written.
-        try (ReadOnlyStorage storage = ReadOnlyStorage.open(data)) {
-            if (!storage.self().equals(network.self())) {
-                throw new IOException(data + " belongs to " + storage.self() + ", not to " + id);
-            }
+        List<String> command = new ArrayList<>(List.of(
+                "recover",
+                "--cluster=" + network.cluster(),
+                "--group=" + KvNode.GROUP,
+                "--id=" + network.self(),
+                "--engine=" + protocol.word(),
+                "--data=" + data.toAbsolutePath(),
+                "--peers=" + peers,
+                "--author=" + author));
+        if (tls != null) {
+            command.add("--tls=" + tls.toAbsolutePath());
         }
-        try (Node node = yes
-                ? KvNode.open(network, data, KvNode.storage().build(), false)
-                : Node.start(NettyTransport.bind(network), self -> ReadOnlyStorage.open(data))) {
-            SurvivingReplica survivor =
-                    new SurvivingReplica(node, KvNode.GROUP, protocol.engine(Protocol.ELECTION_TIMEOUT));
-            return yes ? recover(survivor) : check(survivor);
-        } catch (IllegalStateException e) {
-            throw new IOException(e.getMessage(), e);
+        if (yes) {
+            command.add("--yes");
         }
-    }
-
-    private String author() {
-        return author.equals(USER_NAME) ? System.getProperty("user.name") : author;
-    }
-
-    private static void print(SurvivingReplica.Report report) {
-        report.toString().lines().forEach(line -> System.out.println(ForeignText.line(line, Integer.MAX_VALUE)));
-    }
-
-    private Integer check(SurvivingReplica survivor) throws IOException {
-        SurvivingReplica.Report report = survivor.check();
-        print(report);
-        if (report.refusal().isPresent()) {
-            return 1;
-        }
-        System.out.println("Nothing has changed. To continue with " + id + " alone, repeat the command with --yes.");
-        return 0;
-    }
-
-    private Integer recover(SurvivingReplica survivor) throws IOException {
-        print(survivor.continueAlone(author()));
-        System.out.println("Done. Start " + id + " as before. It is the only member. Add others with 'kv add'.");
-        return 0;
+        return Consenso.execute("kv", command);
     }
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import io.consenso.examples.Protocol;
 import java.io.IOException;
 import java.nio.file.Path;

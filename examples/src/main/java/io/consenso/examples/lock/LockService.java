@@ -4,7 +4,7 @@ package io.consenso.examples.lock;
 
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
@@ -43,7 +43,7 @@ public final class LockService {
 
     /** Runs the command line. */
     public static void main(String[] args) {
-        CommandLine line = Arguments.configure(new CommandLine(new LockService()));
+        CommandLine line = Arguments.configure(new CommandLine(new LockService()), TimeUnit.MILLISECONDS);
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             System.err.println("lock-service: " + ForeignText.reason(e));
             return e instanceof IllegalArgumentException ? CommandLine.ExitCode.USAGE : CommandLine.ExitCode.SOFTWARE;

@@ -3,12 +3,13 @@
 package io.consenso.examples.playground;
 
 import io.consenso.ForeignText;
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -61,7 +62,7 @@ public final class Playground implements Runnable {
     private static CommandLine commandLine(PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Playground());
         Algorithm.ALL.forEach(algorithm -> line.addSubcommand(AlgorithmCommand.of(algorithm)));
-        Arguments.configure(line).setOut(out).setErr(err);
+        Arguments.configure(line, TimeUnit.MILLISECONDS).setOut(out).setErr(err);
         line.setParameterExceptionHandler((e, arguments) -> complain(err, complaint(e)));
         line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (e instanceof IllegalArgumentException) {

@@ -4,6 +4,7 @@ package io.consenso.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.consenso.ReadMode;
 import io.consenso.examples.LocalCluster;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,16 +69,47 @@ class KvEngineTest {
     @ParameterizedTest
     @ValueSource(strings = {"up", "node --id a --peers a=127.0.0.1:1 --resp 127.0.0.1:2 --data none"})
     void aWrongEngineIsOneLineThatNamesTheChoices(String command) {
+        assertThat(errorsOf(Kv.BAD_USAGE, command + " --engine zab"))
+                .containsExactly("kv: --engine is raft or paxos, not 'zab'");
+    }
+
+    @SuppressWarnings("try") // the test uses the node through its socket
+    @Tag("process")
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void recoverRefusesAnotherNodeOrEngineAndAGroupThatIsNotLost(Protocol protocol) throws IOException {
+        int peerPort = freePort();
+        int port = freePort();
+        try (KvNode node = KvNode.start(settings(protocol, peerPort, port));
+                Jedis jedis = new Jedis("127.0.0.1", port, SOCKET_TIMEOUT_MILLIS)) {
+            assertThat(jedis.set("greeting", "hello")).isEqualTo("OK");
+        }
+        String recover = "recover --data=" + data + " --peers=%1$s=127.0.0.1:" + peerPort + " --id=%1$s --engine=%2$s";
+        Protocol other = protocol == Protocol.RAFT ? Protocol.PAXOS : Protocol.RAFT;
+        assertThat(errorsOf(1, recover.formatted("b", protocol.word()) + " --yes"))
+                .containsExactly("kv: " + data + " belongs to a, not to b");
+        assertThat(errorsOf(Kv.BAD_USAGE, recover.formatted("a", other.word()) + " --yes"))
+                .singleElement(STRING)
+                .startsWith("kv: ")
+                .contains("written by the engine " + protocol.word());
+        // The only voter needs no recovery. The report says so on the standard output.
+        assertThat(errorsOf(1, recover.formatted("a", protocol.word()))).isEmpty();
+        try (KvNode node = KvNode.start(settings(protocol, peerPort, port));
+                Jedis jedis = new Jedis("127.0.0.1", port, SOCKET_TIMEOUT_MILLIS)) {
+            assertThat(jedis.get("greeting")).isEqualTo("hello");
+        }
+    }
+
+    private static List<String> errorsOf(int exitCode, String command) {
         PrintStream before = System.err;
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
         try {
-            assertThat(Kv.execute((command + " --engine zab").split(" ", -1))).isEqualTo(Kv.BAD_USAGE);
+            assertThat(Kv.execute(command.split(" ", -1))).as("%s", said).isEqualTo(exitCode);
         } finally {
             System.setErr(before);
         }
-        assertThat(said.toString(StandardCharsets.UTF_8).lines())
-                .containsExactly("kv: --engine is raft or paxos, not 'zab'");
+        return said.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
     @Test

@@ -8,8 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -18,7 +19,7 @@ import picocli.CommandLine;
 class NodeCommandTest {
     private final NodeCommand command = new NodeCommand();
     private final CommandLine line =
-            Arguments.configure(new CommandLine(command)).setOverwrittenOptionsAllowed(true);
+            Arguments.configure(new CommandLine(command), TimeUnit.MILLISECONDS).setOverwrittenOptionsAllowed(true);
 
     @Test
     void optionsAreReadAsPeopleWriteThem() {

@@ -4,7 +4,7 @@ package io.consenso.lab.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.examples.Arguments;
+import io.consenso.cli.Arguments;
 import io.consenso.examples.LocalCluster;
 import java.io.Closeable;
 import java.lang.reflect.Method;
@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import redis.clients.jedis.Jedis;
@@ -79,7 +80,7 @@ final class KeyValueCheck {
 
     /** Does what {@code kv node} does with these flags, but returns the node instead of waiting for a signal. */
     private static Closeable start(String... flags) throws ReflectiveOperationException {
-        CommandLine line = Arguments.configure(new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand")));
+        CommandLine line = Arguments.configure(new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand")), TimeUnit.MILLISECONDS);
         line.parseArgs(flags);
         Object command = line.getCommand();
         Method settings = command.getClass().getDeclaredMethod("settings");
