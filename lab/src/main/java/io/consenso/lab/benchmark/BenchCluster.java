@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -28,7 +27,7 @@ final class BenchCluster implements AutoCloseable {
 
     BenchCluster(BenchSystem client, String name, Path directory) {
         this.client = client;
-        group = BenchGroup.of(name, directory);
+        group = BenchGroup.of(Systems.withoutBuild(name), directory);
         nodes = new LocalCluster<>(IntStream.range(0, BenchGroup.SIZE)
                 .mapToObj(member -> new LocalProcess(
                         String.valueOf(member),
@@ -94,9 +93,10 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the CPU time that all replicas have used. */
-    long cpuNanos() {
-        return sum(node -> node.info().totalCpuDuration().map(Duration::toNanos).orElse(0L));
+    /** Begins to measure the CPU time of all replicas. */
+    CpuTime cpuTime() throws IOException {
+        return new CpuTime(
+                nodes.processes().stream().map(node -> node.process().toHandle()).toList());
     }
 
     /** Returns the number of bytes that all replicas have sent to disks, or 0 if the system does not count them. */

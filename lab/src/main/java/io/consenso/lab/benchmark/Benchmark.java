@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 public final class Benchmark {
     private final Plan plan;
     private final Path out;
+    private final Builds builds;
     private final Results results = new Results();
     private final Map<String, String> systems = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
@@ -29,15 +30,15 @@ public final class Benchmark {
     private Benchmark(Plan plan) {
         this.plan = plan;
         out = Path.of(plan.text("out")).toAbsolutePath();
+        builds = new Builds(plan.text("jars"), plan.text("peers"));
+        plan.texts("systems").forEach(builds::require);
         plan.texts("systems").forEach(system -> systems.put(system, ""));
     }
 
     /** Exits with 1 if a system could not be measured, and with 2 if an argument is wrong. */
     public static void main(String[] args) throws Exception {
         try {
-            Plan plan = new Plan(Arrays.asList(args));
-            plan.texts("systems").forEach(Systems::isPeer); // checks the names
-            System.exit(new Benchmark(plan).run() ? 0 : 1);
+            System.exit(new Benchmark(new Plan(Arrays.asList(args))).run() ? 0 : 1);
         } catch (IllegalArgumentException e) {
             System.err.println("benchmark: " + e.getMessage());
             System.exit(2);
@@ -65,19 +66,17 @@ public final class Benchmark {
         run.start();
         int status = run.process().waitFor();
         List<String> lines = run.logLines();
-        List<Row> rows = lines.stream()
-                .filter(line -> line.startsWith(round + "," + system + ","))
-                .map(Row::parse)
-                .toList();
+        List<Row> rows = Row.among(lines, round, system);
         rows.forEach(results::add);
         lines.stream()
                 .filter(line -> line.startsWith(SystemRun.SETTINGS))
                 .forEach(line -> systems.put(system, line.substring(SystemRun.SETTINGS.length())));
         if (status == 0) {
             System.out.println(rows.stream()
-                    .filter(row -> row.test().equals("write") && row.metric().equals("per s"))
-                    .map(row -> String.format(Locale.ROOT, "%,.0f/s at %d", row.value(), row.inFlight()))
+                    .filter(row -> row.inFlight() > 0 && row.metric().equals(Report.RATE))
+                    .map(row -> String.format(Locale.ROOT, "%s %,.0f/s at %d", row.test(), row.value(), row.inFlight()))
                     .collect(Collectors.joining(", ")));
+            Row.curvesAmong(lines).forEach(curve -> System.out.println("  " + curve));
         } else {
             String reason = lines.stream()
                     .filter(line -> line.startsWith("Exception in"))
@@ -88,13 +87,10 @@ public final class Benchmark {
         }
     }
 
-    private List<String> command(int round, String system, Path directory) {
+    private List<String> command(int round, String system, Path directory) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(String.valueOf(round), system, directory.toString()));
         arguments.addAll(plan.arguments());
-        List<String> command = new ArrayList<>(LocalProcess.java(SystemRun.class, arguments));
-        if (Systems.isPeer(system)) {
-            command.set(command.indexOf("-cp") + 1, plan.text("peers"));
-        }
+        List<String> command = builds.command(system, SystemRun.class, arguments, directory);
         // Agrona, which Aeron uses, needs this package.
         command.add(1, "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         command.addAll(1, plan.texts("jvm"));

@@ -10,11 +10,10 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.StateMachine;
-import io.consenso.engine.EngineFactory;
-import io.consenso.paxos.Paxos;
-import io.consenso.raft.Raft;
+import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -31,14 +30,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Consenso with its defaults. The name of the system determines the engine, and whether peers use TLS. */
-final class ConsensoSystem implements BenchSystem {
+/**
+ * Consenso with its defaults, called from a thread of the application. The name of the system determines the engine, and
+ * whether peers use TLS.
+ */
+class ConsensoSystem implements BenchSystem {
+    private static final String GROUP = "bench";
+
     private @Nullable NettyTransport transport;
     private @Nullable Replica replica;
 
     @Override
     public String settings() {
-        return "defaults";
+        return "defaults; plain calls from a thread of the application";
+    }
+
+    ReplicaOptions options() {
+        return ReplicaOptions.defaults();
     }
 
     @Override
@@ -55,18 +63,15 @@ final class ConsensoSystem implements BenchSystem {
         }
         transport = NettyTransport.bind(network.build());
         Node node = Node.start(transport, RocksStorage.at(group.data()));
-        replica = node.replica("bench")
-                .engine(engine(group.system()))
+        replica = node.replica(GROUP)
+                .options(options())
+                .engine(Systems.protocolOf(group.system()).engine(Protocol.ELECTION_TIMEOUT))
                 .stateMachine(new Counter(group.applied()))
                 .start();
     }
 
     private static PeerId id(int member) {
         return PeerId.of("r" + member);
-    }
-
-    static EngineFactory<?> engine(String system) {
-        return system.equals("consenso-paxos") ? Paxos.engine() : Raft.engine();
     }
 
     @Override
@@ -84,18 +89,48 @@ final class ConsensoSystem implements BenchSystem {
         return replica().query(Bytes.EMPTY, ReadMode.LINEARIZABLE).thenApply(Bytes::toLong);
     }
 
-    @Override
-    public void batch(Runnable action) {
-        replica().batch(action);
-    }
-
-    @Override
-    public ServerBootstrap newServer() {
-        return requireNonNull(transport).newServer();
-    }
-
-    private Replica replica() {
+    final Replica replica() {
         return requireNonNull(replica);
+    }
+
+    final NettyTransport transport() {
+        return requireNonNull(transport);
+    }
+
+    /** Submits the requests of one read together, on the threads of the transport. */
+    static final class Tuned extends ConsensoSystem {
+        @Override
+        public String settings() {
+            return "defaults, with Replica.batch and NettyTransport.newServer";
+        }
+
+        @Override
+        public void batch(Runnable action) {
+            replica().batch(action);
+        }
+
+        @Override
+        public ServerBootstrap newServer() {
+            return transport().newServer();
+        }
+    }
+
+    /** Gets its requests from the remote client, which runs in the load process. */
+    static final class Remote extends ConsensoSystem {
+        @Override
+        public String settings() {
+            return "defaults, and servesClients; the load uses Client";
+        }
+
+        @Override
+        ReplicaOptions options() {
+            return ReplicaOptions.defaults().toBuilder().servesClients(true).build();
+        }
+
+        @Override
+        public BenchConnection connect(BenchGroup group, int member, Load load) throws IOException {
+            return ClientConnection.open("127.0.0.1:" + group.port(member, 1), GROUP, load);
+        }
     }
 
     /** Counts the commands. */

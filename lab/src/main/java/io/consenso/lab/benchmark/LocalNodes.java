@@ -24,6 +24,7 @@ import java.util.Map;
 final class LocalNodes implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("consenso-nodes");
     private final List<Node> nodes = new ArrayList<>();
+    private final List<NettyTransport> transports = new ArrayList<>();
 
     LocalNodes(int count) throws IOException {
         Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
@@ -33,12 +34,20 @@ final class LocalNodes implements AutoCloseable {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         }
         for (PeerId id : addresses.keySet()) {
-            nodes.add(Node.start(NettyTransport.bind(id, addresses), RocksStorage.at(directory.resolve(id.value()))));
+            NettyTransport transport = NettyTransport.bind(id, addresses);
+            transports.add(transport);
+            nodes.add(Node.start(transport, RocksStorage.at(directory.resolve(id.value()))));
         }
     }
 
     List<Node> all() {
         return nodes;
+    }
+
+    long framesSent() {
+        return transports.stream()
+                .mapToLong(transport -> transport.stats().framesSent())
+                .sum();
     }
 
     /** Waits until this number of the replicas lead, and returns them. */

@@ -10,9 +10,11 @@ import java.util.Map;
 
 /**
  * What is measured, as options {@code name=value}. The option {@code short} replaces the defaults by those for a run of
- * less than five minutes.
+ * about six minutes.
  */
 final class Plan {
+    private static final List<String> TESTS = List.of("write", "open", "read");
+
     private final Map<String, String> options = new LinkedHashMap<>();
 
     /** Throws {@link IllegalArgumentException} if there is an unknown option. */
@@ -23,12 +25,15 @@ final class Plan {
         // Descending, because a compiler that is still at work disturbs the smallest load most.
         options.put("inflight", brief ? "1024,64,1" : "1024,256,64,16,1");
         options.put("bytes", brief ? "128" : "128,1024");
+        options.put("tests", String.join(",", TESTS)); // open is the open loop
         options.put("seconds", brief ? "1" : "5"); // for one figure
         options.put("warmup", brief ? "5" : "90"); // at most, in seconds
+        options.put("readwarmup", ""); // the same before the reads; warmup by default
         options.put("commands", "1000000"); // in the log before a restart
         options.put("failovers", brief ? "0" : "3"); // of each kind and round; 0 leaves out the restart too
         options.put("jvm", ""); // options for all processes, separated by spaces
         options.put("peers", ""); // the jar with the other libraries
+        options.put("jars", ""); // NAME=PATH,...: the jars of the lab for the systems that end in @NAME
         options.put("commit", "unknown"); // of Consenso, for the report
         options.put("out", "benchmark-report");
         for (String argument : arguments) {
@@ -39,6 +44,18 @@ final class Plan {
                 throw new IllegalArgumentException("unknown option '" + argument + "'; options are short " + this);
             }
         }
+        if (!TESTS.containsAll(texts("tests")) || (includes("open") && !includes("write"))) {
+            throw new IllegalArgumentException("tests are " + String.join(",", TESTS) + ", and open needs write");
+        }
+    }
+
+    boolean includes(String test) {
+        return texts("tests").contains(test);
+    }
+
+    /** Returns the longest time for a warm-up, in seconds. */
+    int warmUpSecondsMax(boolean reads) {
+        return number(reads && !text("readwarmup").isEmpty() ? "readwarmup" : "warmup");
     }
 
     String text(String name) {

@@ -18,11 +18,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Writes the results as tables and plots. */
 final class Report {
-    private static final String RATE = "per s";
+    static final String RATE = "per s";
     private static final String P99 = "p99 ms";
     private static final String CPU = "cpu us";
 
@@ -65,9 +66,9 @@ final class Report {
             }
         }
         columns(
-                "Seconds until the throughput was steady, or the limit `warmup`",
+                "Seconds until the throughput was steady, or the limit `warmup`; and until it had 80 % of its last value",
                 "warm-up",
-                List.of("write s", "read s"));
+                List.of("write s", "read s", "write s to 80 %", "read s to 80 %"));
         columns("Open loop at 70 % of the highest throughput", "open loop", List.of(RATE, "p50 ms", P99, "p99.9 ms"));
         columns("Seconds until a new leader answers, after a kill", "kill", List.of("s"));
         columns("Seconds until a new leader answers, after the old one is silent", "silence", List.of("s"));
@@ -107,12 +108,27 @@ final class Report {
                 bytes,
                 own,
                 ratios);
+        for (String build : Systems.buildsOf(systems.keySet())) {
+            byLoad(
+                    title + ": throughput / p99 / CPU time, divided by those of " + build,
+                    test,
+                    bytes,
+                    own.stream().filter(name -> !name.equals(Systems.inBuild(name, build))).toList(),
+                    (system, load) -> cell(metric -> results.ratioToBuild(system, build, load, metric), RATE, P99, CPU));
+        }
         byLoad(
-                title + ": CPU time of all replicas per request in us / time stolen by the host in %",
+                title + ": CPU time of all replicas per request in us / of their compilers besides"
+                        + " / time stolen by the host in %",
                 test,
                 bytes,
                 systems.keySet(),
-                medians(CPU, "stolen %"));
+                medians(CPU, "compiler us", "stolen %"));
+        byLoad(
+                title + ": CPU time of the load process per request in us / its allocated bytes",
+                test,
+                bytes,
+                systems.keySet(),
+                medians("load cpu us", "load bytes"));
         if (test.equals("write")) {
             byLoad(
                     title + ": bytes written per command and replica / flushes of the disk per second",
@@ -124,11 +140,13 @@ final class Report {
     }
 
     private BiFunction<String, Workload, String> medians(String... metrics) {
-        return (system, load) -> String.join(
+        return (system, load) -> cell(metric -> results.median(system, load, metric), metrics);
+    }
+
+    private static String cell(ToDoubleFunction<String> value, String... metrics) {
+        return String.join(
                 " / ",
-                Stream.of(metrics)
-                        .map(metric -> number(results.median(system, load, metric)))
-                        .toList());
+                Stream.of(metrics).mapToDouble(value).mapToObj(Report::number).toList());
     }
 
     /** Adds a table with a row for each system and a column for each number of requests in flight. */
@@ -195,7 +213,7 @@ final class Report {
                 .append(")\n");
     }
 
-    private static String number(double value) {
+    static String number(double value) {
         if (Double.isNaN(value)) {
             return "-";
         }

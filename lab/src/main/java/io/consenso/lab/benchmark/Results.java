@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
@@ -53,15 +54,25 @@ final class Results {
      * @param most whether the highest value is the best
      */
     double ratioToBestPeer(String system, Workload load, String metric, boolean most) {
+        Predicate<String> isComparable =
+                other -> Systems.isPeer(other) && (!load.test().equals("read") || Systems.confirmsReads(other));
+        return ratioToBest(system, isComparable, load, metric, most);
+    }
+
+    /** Like {@link #ratioToBestPeer}, but divides by the value of the same system in another build. */
+    double ratioToBuild(String system, String build, Workload load, String metric) {
+        return ratioToBest(system, Systems.inBuild(system, build)::equals, load, metric, true);
+    }
+
+    private double ratioToBest(String system, Predicate<String> isOther, Workload load, String metric, boolean most) {
         return median(values(load, metric)
                 .filter(row -> row.system().equals(system))
                 .flatMapToDouble(own -> {
-                    DoubleStream peers = values(load, metric)
-                            .filter(row -> row.round() == own.round() && Systems.isPeer(row.system()))
-                            .filter(row -> !row.test().equals("read") || Systems.confirmsReads(row.system()))
+                    DoubleStream others = values(load, metric)
+                            .filter(row -> row.round() == own.round() && isOther.test(row.system()))
                             .mapToDouble(Row::value)
                             .filter(value -> value > 0);
-                    OptionalDouble best = most ? peers.max() : peers.min();
+                    OptionalDouble best = most ? others.max() : others.min();
                     return best.stream().map(value -> own.value() / value);
                 }));
     }

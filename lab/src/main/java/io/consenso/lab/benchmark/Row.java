@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -16,6 +17,25 @@ import java.util.Locale;
  */
 record Row(int round, String system, String test, int inFlight, int bytes, String metric, double value) {
     static final String HEADER = "round,system,test,in flight,bytes,metric,value";
+
+    /** Begins a line with a {@link RateCurve}. */
+    static final String CURVE = "curve: ";
+
+    /** Returns the rows in the output of a run. */
+    static List<Row> among(List<String> lines, int round, String system) {
+        return lines.stream()
+                .filter(line -> line.startsWith(round + "," + system + ","))
+                .map(Row::parse)
+                .toList();
+    }
+
+    /** Returns the curves in the output of a run. */
+    static List<String> curvesAmong(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith(CURVE))
+                .map(line -> line.substring(CURVE.length()))
+                .toList();
+    }
 
     static Row parse(String line) {
         String[] cells = line.split(",", -1);

@@ -72,58 +72,76 @@ public final class SystemRun {
         try (BenchCluster cluster = new BenchCluster(system, name, directory.resolve("loads"))) {
             cluster.start();
             int first = plan.numbers("bytes").get(0);
-            warmUp(cluster, first, false);
-            double best = 0;
-            for (int bytes : plan.numbers("bytes")) {
+            if (plan.includes("write")) {
+                measureWrites(cluster, first);
+            }
+            if (plan.includes("read")) {
+                warmUp(cluster, first, true);
                 for (int inFlight : plan.numbers("inflight")) {
-                    double rate = measure(cluster, "write", inFlight, bytes, Load.closedLoop(inFlight, bytes, false));
-                    best = bytes == first ? Math.max(best, rate) : best;
+                    measure(cluster, "read", inFlight, first, Load.closedLoop(inFlight, first, true));
                 }
-            }
-            if (!Systems.isLimit(name)) {
-                measure(cluster, "open loop", 0, first, Load.openLoop(best * OPEN_LOOP_SHARE, first));
-            }
-            warmUp(cluster, first, true);
-            for (int inFlight : plan.numbers("inflight")) {
-                measure(cluster, "read", inFlight, first, Load.closedLoop(inFlight, first, true));
             }
             cluster.stop();
         }
         DirectoryTree.delete(directory.resolve("loads"));
     }
 
+    private void measureWrites(BenchCluster cluster, int first) throws Exception {
+        warmUp(cluster, first, false);
+        double best = 0;
+        for (int bytes : plan.numbers("bytes")) {
+            for (int inFlight : plan.numbers("inflight")) {
+                double rate = measure(cluster, "write", inFlight, bytes, Load.closedLoop(inFlight, bytes, false));
+                best = bytes == first ? Math.max(best, rate) : best;
+            }
+        }
+        if (plan.includes("open") && !Systems.isLimit(name)) {
+            measure(cluster, "open loop", 0, first, Load.openLoop(best * OPEN_LOOP_SHARE, first));
+        }
+    }
+
     /** Loads the system until its throughput has stopped rising. */
     private void warmUp(BenchCluster cluster, int bytes, boolean reads) throws Exception {
         Load load = Load.closedLoop(WARM_UP_IN_FLIGHT, bytes, reads);
         try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
-            int seconds = 0;
+            RateCurve curve = new RateCurve();
             int slice = Math.min(plan.number("seconds"), 3);
             double best = 0;
             int secondsMin = Systems.isLimit(name) ? 0 : reads ? READ_SECONDS_MIN : WRITE_SECONDS_MIN;
+            int secondsMax = plan.warmUpSecondsMax(reads);
             for (int steady = 0;
-                    (steady < STEADY_SLICES || seconds < secondsMin) && seconds < plan.number("warmup");
+                    (steady < STEADY_SLICES || curve.seconds() < secondsMin) && curve.seconds() < secondsMax;
                     steady++) {
-                double rate = load.measure(slice).perSecond();
-                seconds += slice;
-                if (rate > best * STEADY) {
-                    best = rate;
+                for (int second = 0; second < slice; second++) {
+                    curve.add(load.measure(1).perSecond());
+                }
+                if (curve.meanOfLast(slice) > best * STEADY) {
+                    best = curve.meanOfLast(slice);
                     steady = -1;
                 }
             }
-            print("warm-up", 0, 0, reads ? "read s" : "write s", seconds);
+            String test = reads ? "read" : "write";
+            print("warm-up", 0, 0, test + " s", curve.seconds());
+            print("warm-up", 0, 0, test + " s to 80 %", curve.secondsToMostOfFullSpeed());
+            System.out.println(Row.CURVE + test + ", " + curve);
         }
     }
 
     private double measure(BenchCluster cluster, String test, int inFlight, int bytes, Load load) throws Exception {
         try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
             load.measure(Math.min(1, plan.number("seconds") / 4.0));
+            CpuTime cpu = cluster.cpuTime();
+            CpuTime loadCpu = CpuTime.ofThisProcess();
+            Allocation loadAllocation = new Allocation();
             long start = System.nanoTime();
-            long cpu = cluster.cpuNanos();
             long written = cluster.writtenBytes();
             long flushes = MachineCounters.diskFlushes();
             double stolen = MachineCounters.stolenSeconds();
             Load.Interval result = load.measureUntilASuccess(plan.number("seconds"));
             double seconds = (System.nanoTime() - start) / 1e9;
+            long loadBytes = loadAllocation.bytes();
+            CpuTime.Used used = cpu.used();
+            CpuTime.Used usedByLoad = loadCpu.used();
             double answered = result.micros().getTotalCount();
             if (answered == 0) {
                 throw new IllegalStateException("no " + test + " has succeeded, " + result.failed() + " have failed");
@@ -134,7 +152,10 @@ public final class SystemRun {
                 print(test, inFlight, bytes, metric, result.micros().getValueAtPercentile(percentile) / 1e3);
             }
             print(test, inFlight, bytes, "failed", (double) result.failed());
-            print(test, inFlight, bytes, "cpu us", (cluster.cpuNanos() - cpu) / 1e3 / answered);
+            print(test, inFlight, bytes, "cpu us", used.workNanos() / 1e3 / answered);
+            print(test, inFlight, bytes, "compiler us", used.compilerNanos() / 1e3 / answered);
+            print(test, inFlight, bytes, "load cpu us", usedByLoad.workNanos() / 1e3 / answered);
+            print(test, inFlight, bytes, "load bytes", loadBytes / answered);
             print(test, inFlight, bytes, "disk bytes", (cluster.writtenBytes() - written) / answered / BenchGroup.SIZE);
             print(test, inFlight, bytes, "flushes per s", (MachineCounters.diskFlushes() - flushes) / seconds);
             print(test, inFlight, bytes, "stolen %", 100 * (MachineCounters.stolenSeconds() - stolen) / seconds);

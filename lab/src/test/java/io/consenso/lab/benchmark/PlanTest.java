@@ -33,6 +33,8 @@ class PlanTest {
 
     @Test
     void unknownOptionsAndSystemsAreRefused() {
+        assertThatIllegalArgumentException().isThrownBy(() -> new Plan(List.of("tests=writes")));
+        assertThatIllegalArgumentException().isThrownBy(() -> new Plan(List.of("tests=open")));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Plan(List.of("depths=1")))
                 .withMessageStartingWith("unknown option 'depths=1'; options are short systems=consenso-raft,");

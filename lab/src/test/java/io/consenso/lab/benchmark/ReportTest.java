@@ -36,6 +36,15 @@ class ReportTest {
     }
 
     @Test
+    void aSystemIsComparedWithItselfInAnotherBuild() {
+        add(1, "consenso-raft", "per s", 300);
+        add(1, "consenso-raft@old", "per s", 150);
+        add(1, "consenso-paxos@old", "per s", 200);
+        assertThat(results.ratioToBuild("consenso-raft", "old", workload, "per s"))
+                .isEqualTo(2);
+    }
+
+    @Test
     void aValueThatWasNotMeasuredIsNotANumber() {
         assertThat(results.median("consenso-raft", workload, "per s")).isNaN();
         assertThat(results.ratioToBestPeer("consenso-raft", workload, "per s", true))

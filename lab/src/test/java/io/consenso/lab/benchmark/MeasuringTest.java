@@ -1,0 +1,60 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MeasuringTest {
+    @Test
+    void oneFastSecondIsNotTheEndOfTheWarmUp() {
+        RateCurve curve = new RateCurve();
+        DoubleStream.of(10, 90, 20, 70, 85, 95, 100, 100, 100, 100, 100).forEach(curve::add);
+        assertThat(curve.secondsToMostOfFullSpeed()).isEqualTo(5);
+    }
+
+    @Test
+    void theTimeOfAThreadIsThatInUserAndKernelMode() {
+        assertThat(CpuTime.ThreadTime.parse("71 (C2 Compiler) (x) S 1 70 70 0 -1 64 900 0 3 0 120 5 0 0 20 0 19"))
+                .isEqualTo(new CpuTime.ThreadTime("C2 Compiler) (x", 1_250_000_000));
+    }
+
+    @Test
+    void allocatedBytesAreCounted() {
+        Allocation allocation = new Allocation();
+        byte[] allocated = new byte[4 << 20];
+        assertThat(allocation.bytes()).isGreaterThanOrEqualTo(allocated.length);
+    }
+
+    @Test
+    void anotherBuildGetsOnlyTheBenchmarkOfThisOne(@TempDir Path directory) throws IOException {
+        List<String> command =
+                new Builds("old=old.jar", "").command("consenso-raft@old", GroupsRun.class, List.of(), directory);
+        Path classes = directory.resolve("classes");
+        assertThat(command).containsSequence("-cp", classes + File.pathSeparator + "old.jar");
+        assertThat(classes.resolve("io/consenso/lab/benchmark/GroupsRun.class")).exists();
+        assertThat(classes.resolve("io/consenso/runtime")).doesNotExist();
+    }
+
+    @Test
+    void aSystemWithoutItsJarIsRefused() {
+        Builds builds = new Builds("old=missing.jar", "");
+        builds.require("consenso-paxos-plain");
+        for (String system : List.of("consenso-raft@old", "consenso-raft@other", "sofa-jraft")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> builds.require(system))
+                    .withMessageStartingWith(system + " needs a jar");
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> builds.require("ratis@old"))
+                .withMessageStartingWith("no system");
+    }
+}
