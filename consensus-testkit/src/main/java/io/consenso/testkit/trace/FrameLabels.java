@@ -3,12 +3,13 @@
 package io.consenso.testkit.trace;
 
 import io.consenso.Bytes;
+import io.consenso.runtime.internal.wire.Envelope;
 
 /** Labels the frames in a recorded {@link Trace}. Called once for each frame, only while the trace records. */
 @FunctionalInterface
 public interface FrameLabels {
     /** The number of bytes that the runtime puts before the content of each frame (docs/internals/wire-format.md). */
-    int PREFIX = 40;
+    int PREFIX = Envelope.LENGTH;
 
     /**
      * Returns a name without spaces, which identifies the kind of frame, and optionally a space and details: "Append

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ASLEEP;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
+
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.testkit.simulation.FrameFilter;
@@ -11,12 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Counts frames of the runtime. Their first byte tells their kind. */
+/** Counts frames of the runtime. */
 final class Traffic implements FrameFilter {
-    private static final byte FORWARD = 2;
-    private static final byte SNAPSHOT_REQUEST = 3;
-    private static final byte ASLEEP = 11;
-
     /** Each transfer repeats a few requests before it has measured the round trip. */
     private static final int EARLY_REPETITIONS = 30;
 
@@ -37,11 +37,11 @@ final class Traffic implements FrameFilter {
 
     @Override
     public Verdict decide(PeerId from, PeerId to, String group, Bytes frame) {
-        if (frame.get(0) == ASLEEP) {
+        if (ASLEEP.isOf(frame)) {
             slept++;
-        } else if (frame.get(0) == SNAPSHOT_REQUEST) {
+        } else if (SNAPSHOT_REQUEST.isOf(frame)) {
             requested(new Request(group, to, frame));
-        } else if (frame.get(0) == FORWARD && losesForward && group.equals(Group.NAME)) {
+        } else if (FORWARD.isOf(frame) && losesForward && group.equals(Group.NAME)) {
             losesForward = false;
             return Verdict.DROP;
         }

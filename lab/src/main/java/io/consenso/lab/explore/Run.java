@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
+
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.testkit.simulation.FrameFilter;
@@ -32,10 +35,6 @@ final class Run {
 
     private static final LinkOptions DISTANT =
             LinkOptions.reliable().withDelay(Duration.ofMillis(3), Duration.ofNanos(100_000));
-
-    // The first byte of a frame (docs/internals/wire-format.md). Other frames than these are rare.
-    private static final byte ENGINE = 1;
-    private static final byte FORWARD = 2;
 
     private final Case explored;
     private final Script script;
@@ -227,7 +226,8 @@ final class Run {
         if (!isCounting || !name.equals(Group.NAME)) {
             return FrameFilter.Verdict.DELIVER;
         }
-        if (frame.get(0) != ENGINE && frame.get(0) != FORWARD) {
+        // Other frames than these are rare.
+        if (!ENGINE.isOf(frame) && !FORWARD.isOf(frame)) {
             group.history().events().once("first " + Injector.kindOf(labels, frame));
         }
         if (messages != null) {

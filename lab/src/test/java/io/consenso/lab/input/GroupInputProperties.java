@@ -5,6 +5,9 @@ package io.consenso.lab.input;
 import static io.consenso.lab.input.AnyInput.checkBytes;
 import static io.consenso.lab.input.RecordedGroup.NAME;
 import static io.consenso.lab.input.RecordedGroup.SOON;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -14,6 +17,7 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.coordination.service.CoordinationMachine;
 import io.consenso.examples.Protocol;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -39,11 +43,8 @@ class GroupInputProperties {
     private static final int FRAMES = 500;
     private static final PeerId STRANGER = PeerId.of("stranger");
 
-    /** The kinds of frames that carry what clients have sent, or that only ask: FORWARD and SNAPSHOT_REQUEST. */
-    private static final Set<Byte> REQUESTS = Set.of((byte) 2, (byte) 3);
-
-    private static final int ENVELOPE_BYTES = 40;
-    private static final byte ENGINE = 1;
+    /** The kinds of frames that carry what clients have sent, or that only ask. */
+    private static final Set<Byte> REQUESTS = Set.of(FORWARD.code(), SNAPSHOT_REQUEST.code());
 
     private final List<RecordedGroup> groups = new ArrayList<>();
 
@@ -68,7 +69,7 @@ class GroupInputProperties {
     void noContentFromAnUnknownPeerHaltsAReplica(@ForAll Protocol protocol, @ForAll Random random) throws IOException {
         RecordedGroup group = start(protocol);
         List<byte[]> frames =
-                group.frames(NAME).stream().filter(frame -> frame[0] != ENGINE).toList();
+                group.frames(NAME).stream().filter(frame -> frame[0] != ENGINE.code()).toList();
         for (int i = 0; i < FRAMES; i++) {
             byte[] frame = withOtherContent(random, Bytes.wrap(frames.get(random.nextInt(frames.size()))));
             send(group, STRANGER, NAME, frame);
@@ -154,8 +155,8 @@ class GroupInputProperties {
 
     private static byte[] withOtherContent(Random random, Bytes frame) {
         byte[] content =
-                AnyInput.bytes(random, List.of(frame.slice(ENVELOPE_BYTES).toArray()));
-        return Bytes.concat(List.of(frame.slice(0, ENVELOPE_BYTES), Bytes.wrap(content)))
+                AnyInput.bytes(random, List.of(frame.slice(Envelope.LENGTH).toArray()));
+        return Bytes.concat(List.of(frame.slice(0, Envelope.LENGTH), Bytes.wrap(content)))
                 .toArray();
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 abstract class ClusterTest<S extends ReplicatedState> extends EngineTest {
     static final Duration SOON = Duration.ofSeconds(20);
     static final String GROUP = "default";
-    static final byte FORWARD = 2;
 
     Simulation simulation = new Simulation(1);
 
@@ -124,7 +124,7 @@ abstract class ClusterTest<S extends ReplicatedState> extends EngineTest {
     }
 
     static boolean isForward(Bytes frame) {
-        return frame.get(0) == FORWARD;
+        return FORWARD.isOf(frame);
     }
 
     List<Frame> recordForwards(PeerId from) {

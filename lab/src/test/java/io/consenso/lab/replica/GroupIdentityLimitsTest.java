@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -146,7 +147,7 @@ class GroupIdentityLimitsTest extends HistoryTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        to.equals(N1) && frame.get(0) == ENGINE ? Verdict.DROP : Verdict.DELIVER);
+                        to.equals(N1) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<?> added = cluster.changeMembership(N2, now -> now.withVoter(N1, ""));
         runUntil(() -> replica(N1).identity().isPresent());
         run(100);

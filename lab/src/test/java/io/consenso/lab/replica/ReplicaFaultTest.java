@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.HELLO_CONFIRMED;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -314,7 +319,7 @@ class ReplicaFaultTest extends ReplicaTest {
         simulation.network().options(LinkOptions.reliable().withInOrder(false).withDuplication(0.5));
         simulation
                 .network()
-                .filter((from, to, group, frame) -> frame.get(0) == HELLO_CONFIRMED ? Verdict.DROP : Verdict.DELIVER);
+                .filter((from, to, group, frame) -> HELLO_CONFIRMED.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         cluster.start();
         run(5_000);
         assertThat(simulation.network().sent()).isLessThan(1_000);
@@ -344,7 +349,7 @@ class ReplicaFaultTest extends ReplicaTest {
                     .options(leader, replaced, LinkOptions.reliable().withInOrder(false));
             cluster.replaceDisk(replaced);
             // The new disk is accepted, and receives nothing else before these heartbeats arrive.
-            dropWhere(frame -> frame.get(0) == ENGINE, leader);
+            dropWhere(ENGINE::isOf, leader);
             run(3_000);
             assertThat(cluster.halted()).as("seed %s", seed).isEmpty();
             simulation.network().unfilter();
@@ -430,7 +435,7 @@ class ReplicaFaultTest extends ReplicaTest {
             byte[] content = Arrays.copyOf(header, header.length + commands.length);
             System.arraycopy(commands, 0, content, header.length, commands.length);
             long before = cluster.status(leader).framesDropped();
-            node(from).run(() -> node(from).transport().send(GROUP, leader, frame(FORWARD, storage, content)));
+            node(from).run(() -> node(from).transport().send(GROUP, leader, frame(FORWARD.code(), storage, content)));
             run(50);
             assertThat(cluster.halted()).isEmpty();
             assertThat(cluster.status(leader).framesDropped()).isEqualTo(before + 1);
@@ -541,9 +546,9 @@ class ReplicaFaultTest extends ReplicaTest {
                 requests.add(frame);
             }
             // No part of the snapshot arrives, so the replica would continue to request it.
-            return to.equals(halted) && frame.get(0) == SNAPSHOT_CHUNK ? Verdict.DROP : Verdict.DELIVER;
+            return to.equals(halted) && SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER;
         });
-        runUntil(() -> requests.stream().anyMatch(frame -> frame.get(0) == 3));
+        runUntil(() -> requests.stream().anyMatch(SNAPSHOT_REQUEST::isOf));
         node(halted).disk().failNextWrite(new IOException("halts when it votes"));
         cluster.crash(leader);
         runUntil(() -> cluster.halted().containsKey(halted));

@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.CONFIG_MISMATCH;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.HELLO_CONFIRMED;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_MISMATCH;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_REPLACED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
@@ -383,10 +388,10 @@ class ReplicaFormationTest extends ReplicaTest {
     }
 
     /** Drops or delivers frames of this kind from one member to another. Returns them, so that the test can repeat them. */
-    private List<Bytes> recordFrames(byte kind, PeerId sender, PeerId receiver, Verdict verdict) {
+    private List<Bytes> recordFrames(Envelope.Kind kind, PeerId sender, PeerId receiver, Verdict verdict) {
         List<Bytes> recorded = new ArrayList<>();
         simulation.network().filter((from, to, group, frame) -> {
-            if (frame.get(0) != kind || !from.equals(sender) || !to.equals(receiver)) {
+            if (!kind.isOf(frame) || !from.equals(sender) || !to.equals(receiver)) {
                 return Verdict.DELIVER;
             }
             recorded.add(frame);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -125,7 +126,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        to.equals(lost) && frame.get(0) == ENGINE ? Verdict.DROP : Verdict.DELIVER);
+                        to.equals(lost) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<Membership> added = cluster.changeMembership(leader, now -> now.withVoter(lost, ""));
         run(3_000);
         cluster.crash(lost);
@@ -155,7 +156,7 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        to.equals(N4) && frame.get(0) == ENGINE ? Verdict.DROP : Verdict.DELIVER);
+                        to.equals(N4) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         CompletableFuture<Membership> first = cluster.changeMembership(leader, now -> now.withVoter(N4, ""));
         runUntil(() -> cluster.status(leader).membership().change().isPresent());
         run(2_000);

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -11,6 +14,7 @@ import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -27,9 +31,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests replicas that replace damaged snapshots and entries, or their log because the storage asks for it. */
 class ReplicaRepairTest extends ReplicaTest {
-    private static final byte SNAPSHOT_REQUEST = 3;
-    private static final int ENVELOPE_BYTES = 40;
-
     private SimulatedDisk disk(PeerId peer) {
         return node(peer).disk();
     }
@@ -219,10 +220,10 @@ class ReplicaRepairTest extends ReplicaTest {
         run(100);
         List<Bytes> ofEngine = new ArrayList<>();
         simulation.network().filter((from, to, group, frame) -> {
-            if (from.equals(damaged) && frame.get(0) == ENGINE) {
+            if (from.equals(damaged) && ENGINE.isOf(frame)) {
                 ofEngine.add(frame);
             }
-            return frame.get(0) == SNAPSHOT_CHUNK ? Verdict.DROP : Verdict.DELIVER;
+            return SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER;
         });
         restart(damaged, disk -> disk.damageSnapshot(GROUP));
 
@@ -362,7 +363,7 @@ class ReplicaRepairTest extends ReplicaTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        to.equals(old) && frame.get(0) == ENGINE ? Verdict.DROP : Verdict.DELIVER);
+                        to.equals(old) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
 
         restartWithDamagedEntry(old, first - 1);
         // The power fails when only the snapshot is durable.
@@ -447,7 +448,7 @@ class ReplicaRepairTest extends ReplicaTest {
         cluster.crash(cluster.peer(2));
         // A replica that cannot read its members may take the witness for a full member.
         simulation.network().filter((from, to, group, frame) -> {
-            if (frame.get(0) == SNAPSHOT_REQUEST && to.equals(cluster.peer(2))) {
+            if (SNAPSHOT_REQUEST.isOf(frame) && to.equals(cluster.peer(2))) {
                 node(damaged).transport().send(GROUP, cluster.peer(3), Frame.of(frame));
             }
             return Verdict.DELIVER;
@@ -506,11 +507,11 @@ class ReplicaRepairTest extends ReplicaTest {
         PeerId damaged = followerWithSnapshot();
         List<PeerId> asked = new ArrayList<>();
         simulation.network().filter((from, to, group, frame) -> {
-            if (frame.get(0) != SNAPSHOT_REQUEST || frame.length() == ENVELOPE_BYTES + 1) {
+            if (!SNAPSHOT_REQUEST.isOf(frame) || frame.length() == Envelope.LENGTH + 1) {
                 return Verdict.DELIVER;
             }
             asked.add(to);
-            node(from).transport().send(GROUP, to, Frame.of(frame.slice(0, ENVELOPE_BYTES), Bytes.of(new byte[1])));
+            node(from).transport().send(GROUP, to, Frame.of(frame.slice(0, Envelope.LENGTH), Bytes.of(new byte[1])));
             return Verdict.DROP;
         });
 
@@ -533,7 +534,7 @@ class ReplicaRepairTest extends ReplicaTest {
         write(cluster.awaitLeader(SOON), 5);
         simulation
                 .network()
-                .filter((from, to, group, frame) -> frame.get(0) == SNAPSHOT_CHUNK ? Verdict.DROP : Verdict.DELIVER);
+                .filter((from, to, group, frame) -> SNAPSHOT_CHUNK.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
 
         restartWithDamagedEntry(damaged, 3);
 

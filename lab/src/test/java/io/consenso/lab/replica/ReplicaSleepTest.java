@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SLEEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.Test;
 /** Tests groups that sleep because they are idle. The election timeout is one second. */
 class ReplicaSleepTest extends ReplicaTest {
     private static final long IDLE_MILLIS = 20_000;
-    private static final byte SLEEP = 10;
     private static final PeerId LEARNER = PeerId.of("n4");
 
     @Test
@@ -234,7 +235,7 @@ class ReplicaSleepTest extends ReplicaTest {
     void lostRequestsToSleepStartNoElection() {
         PeerId leader = startWithShortTimeout();
         long epoch = cluster.status(leader).epoch();
-        dropWhere(frame -> frame.get(0) == SLEEP, leader);
+        dropWhere(SLEEP::isOf, leader);
         run(5_000);
         assertThat(cluster.leader()).contains(leader);
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
@@ -245,7 +246,7 @@ class ReplicaSleepTest extends ReplicaTest {
         PeerId leader = start(3);
         Map<PeerId, Frame> last = new HashMap<>();
         simulation.network().filter((from, to, group, frame) -> {
-            if (from.equals(leader) && frame.get(0) == ENGINE) {
+            if (from.equals(leader) && ENGINE.isOf(frame)) {
                 last.put(to, Frame.of(frame));
             }
             return Verdict.DELIVER;
@@ -354,7 +355,7 @@ class ReplicaSleepTest extends ReplicaTest {
         run(3 * IDLE_MILLIS);
         AtomicLong sent = new AtomicLong();
         simulation.network().filter((from, to, group, frame) -> {
-            sent.addAndGet(frame.get(0) == ENGINE ? 1 : 0);
+            sent.addAndGet(ENGINE.isOf(frame) ? 1 : 0);
             return Verdict.DELIVER;
         });
         run(IDLE_MILLIS);

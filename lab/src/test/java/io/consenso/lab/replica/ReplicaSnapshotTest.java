@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -241,7 +242,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         fetchChunks(behind, 10);
         List<PeerId> silent = new ArrayList<>();
         simulation.network().filter((from, to, group, frame) -> {
-            if (!to.equals(behind) || frame.get(0) != SNAPSHOT_CHUNK) {
+            if (!to.equals(behind) || !SNAPSHOT_CHUNK.isOf(frame)) {
                 return Verdict.DELIVER;
             }
             if (silent.isEmpty()) {
@@ -516,7 +517,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
         }
         AtomicLong sent = new AtomicLong();
         simulation.network().filter((from, to, group, frame) -> {
-            sent.addAndGet(frame.get(0) == SNAPSHOT_CHUNK ? frame.length() : 0);
+            sent.addAndGet(SNAPSHOT_CHUNK.isOf(frame) ? frame.length() : 0);
             return FrameFilter.Verdict.DELIVER;
         });
 
@@ -818,7 +819,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
 
     private void countChunks(PeerId to) {
         simulation.network().filter((from, receiver, group, frame) -> {
-            if (receiver.equals(to) && frame.get(0) == SNAPSHOT_CHUNK) {
+            if (receiver.equals(to) && SNAPSHOT_CHUNK.isOf(frame)) {
                 chunks++;
                 chunkBytes += Math.min(CHUNK, frame.length());
             }

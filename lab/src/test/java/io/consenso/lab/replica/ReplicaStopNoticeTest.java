@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.WAKE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -12,6 +14,7 @@ import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
 import io.consenso.raft.Raft;
 import io.consenso.raft.RaftOptions;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.time.Duration;
@@ -25,9 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the notices of replicas that halt or close. The election timeout is one second. */
 class ReplicaStopNoticeTest extends ReplicaTest {
-    private static final byte WAKE = 12;
-    private static final int ENVELOPE_BYTES = 40;
-
     /** The last notice to each peer. */
     private final Map<PeerId, Frame> notices = new HashMap<>();
 
@@ -64,7 +64,7 @@ class ReplicaStopNoticeTest extends ReplicaTest {
         long epoch = cluster.status(leader).epoch();
 
         // No heartbeat hides the effect of the notices.
-        dropWhere(frame -> frame.get(0) == ENGINE, leader);
+        dropWhere(ENGINE::isOf, leader);
         assertThat(notices).hasSize(2);
         node(leader)
                 .run(() ->
@@ -124,7 +124,7 @@ class ReplicaStopNoticeTest extends ReplicaTest {
     /** Halts the replica and records its notices. */
     private void halt(PeerId peer) {
         simulation.network().filter((from, to, group, frame) -> {
-            if (from.equals(peer) && frame.get(0) == WAKE && frame.length() > ENVELOPE_BYTES) {
+            if (from.equals(peer) && WAKE.isOf(frame) && frame.length() > Envelope.LENGTH) {
                 notices.put(to, Frame.of(frame));
             }
             return Verdict.DELIVER;

@@ -21,13 +21,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The common part of the tests whose state machine is a journal. */
 abstract class ReplicaTest extends ClusterTest<HookedMachine> {
-    static final byte ENGINE = 1;
-    static final byte SNAPSHOT_CHUNK = 4;
-    static final byte STORAGE_MISMATCH = 5;
-    static final byte STORAGE_REPLACED = 6;
-    static final byte HELLO_CONFIRMED = 8;
-    static final byte CONFIG_MISMATCH = 9;
-
     final Map<PeerId, HookedMachine.Hooks> hooks = new HashMap<>();
 
     @Override

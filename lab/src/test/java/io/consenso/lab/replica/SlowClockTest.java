@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.replica;
 
+import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -71,7 +72,7 @@ class SlowClockTest extends EngineTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        frame.get(0) == ReplicaTest.ENGINE ? Verdict.DELIVER : Verdict.DROP);
+                        ENGINE.isOf(frame) ? Verdict.DELIVER : Verdict.DROP);
         halt(leader);
         simulation.run(Duration.ofMillis(100));
         simulation.network().unfilter();
@@ -84,7 +85,7 @@ class SlowClockTest extends EngineTest {
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
-                        from.equals(leader) && frame.get(0) == ReplicaTest.ENGINE ? Verdict.DROP : Verdict.DELIVER);
+                        from.equals(leader) && ENGINE.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
         // For the leader, the others are too quiet to take over, but it does not step down yet.
         simulation.run(Duration.ofSeconds(40));
         simulation.node(leader).run(replica(leader)::close);

@@ -27,7 +27,9 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
     /** The frame may be processed with any storage of the receiver. */
     public static final long ANY_STORAGE = 0;
 
-    private static final int LENGTH = 40;
+    /** The number of bytes before the content. */
+    public static final int LENGTH = 40;
+
     private static final Kind[] KINDS = Kind.values();
 
     /**
@@ -74,6 +76,11 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
 
         Kind(int code) {
             this.code = (byte) code;
+        }
+
+        /** Returns the first byte of the frames of this kind. */
+        public byte code() {
+            return code;
         }
 
         /** Returns whether the frame has this kind, without parsing it. */
