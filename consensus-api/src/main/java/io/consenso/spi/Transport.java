@@ -134,12 +134,6 @@ public interface Transport extends Closeable {
         return true;
     }
 
-    /**
-     * Closes the connection of a client after the frames that are queued for it. The client then repeats its open
-     * requests. By default, has no effect.
-     */
-    default void disconnect(PeerId client) {}
-
     /** Returns how many frames this transport has dropped, for any reason and in both directions. By default, 0. */
     default long framesDropped() {
         return 0;

@@ -94,11 +94,6 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
-    public void disconnect(PeerId client) {
-        transport.disconnect(client);
-    }
-
-    @Override
     public long framesDropped() {
         return transport.framesDropped();
     }

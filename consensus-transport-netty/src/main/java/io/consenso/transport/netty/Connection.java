@@ -119,11 +119,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return outbox.hasRoom(frameBytes);
     }
 
-    /** Closes the connection when the queued frames are written. Any thread. */
-    void closeAfterQueued() {
-        outbox.end();
-    }
-
     /** Any thread. */
     void close() {
         channel.close();

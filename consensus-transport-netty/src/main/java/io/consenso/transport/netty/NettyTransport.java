@@ -311,15 +311,6 @@ public final class NettyTransport implements Transport {
         return connection == null || connection.hasRoom(frameBytes);
     }
 
-    @Override
-    public void disconnect(PeerId client) {
-        Link link = endpoint.clients().get(client);
-        Connection connection = link == null ? null : link.connection();
-        if (connection != null) {
-            connection.closeAfterQueued();
-        }
-    }
-
     /** Returns the sum of {@link NettyStats#framesDropped} and {@link NettyStats#badFrames}. */
     @Override
     public long framesDropped() {
