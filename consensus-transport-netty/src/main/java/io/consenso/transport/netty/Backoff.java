@@ -6,9 +6,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Computes the pause before the next connection attempt. The pause doubles from the minimum to the maximum. Up to half
- * of it is subtracted at random, so that peers which lost the same connection do not all reconnect at the same moment.
- * Not thread-safe.
+ * Computes the pause before the next attempt. The pause doubles from the minimum to the maximum. Up to half of it is
+ * subtracted at random, so that attempts which failed together are not repeated together. Not thread-safe.
  */
 final class Backoff {
     private final long minNanos;

@@ -5,6 +5,8 @@ package io.consenso.transport.netty;
 import io.consenso.spi.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,8 @@ final class ClientGate implements FrameReader.Gate {
     private static final int READ_BYTES_MAX = 8 << 10;
 
     private static final int FRAMES_PER_TURN = 16;
-    private static final long OFFER_MILLIS_MIN = 2;
-    private static final long OFFER_MILLIS_MAX = 64;
+    private static final Duration OFFER_PAUSE_MIN = Duration.ofMillis(2);
+    private static final Duration OFFER_PAUSE_MAX = Duration.ofMillis(64);
 
     private final Channel channel;
     private final Memory memory;
@@ -85,7 +87,7 @@ final class ClientGate implements FrameReader.Gate {
     void deliver(BooleanSupplier offer) {
         if (!tryOffer(offer)) {
             pause(Pause.RECEIVER);
-            offerLater(offer, OFFER_MILLIS_MIN);
+            offerLater(offer, new Backoff(OFFER_PAUSE_MIN, OFFER_PAUSE_MAX, new SplittableRandom()));
         }
     }
 
@@ -96,21 +98,21 @@ final class ClientGate implements FrameReader.Gate {
         return isTaken;
     }
 
-    private void offerLater(BooleanSupplier offer, long millis) {
-        channel.eventLoop().schedule(() -> offerAgain(offer, millis), millis, TimeUnit.MILLISECONDS);
+    private void offerLater(BooleanSupplier offer, Backoff backoff) {
+        channel.eventLoop().schedule(() -> offerAgain(offer, backoff), backoff.nextNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void offerAgain(BooleanSupplier offer, long millis) {
+    private void offerAgain(BooleanSupplier offer, Backoff backoff) {
         try {
             if (!channel.isOpen()) {
                 return;
             } else if (turns.isUsedUp()) {
-                turns.await(() -> offerAgain(offer, millis));
+                turns.await(() -> offerAgain(offer, backoff));
             } else if (tryOffer(offer)) {
                 release();
                 resume(Pause.RECEIVER);
             } else {
-                offerLater(offer, Math.min(2 * millis, OFFER_MILLIS_MAX));
+                offerLater(offer, backoff);
             }
         } catch (Throwable t) {
             channel.pipeline().fireExceptionCaught(t);
