@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,14 +74,30 @@ class AddedPeersTest {
         }
     }
 
+    /** Each attempt begins with a lookup. The attempts for a peer to which frames are sent serve as the clock. */
     @Test
-    void aPeerIsNotDialedWhileNothingIsSentToIt() throws Exception {
-        Duration pause = Duration.ofMillis(1);
+    void aPeerIsNotDialedWhileNothingIsSentToIt() throws IOException {
+        PeerId needed = PeerId.of("c");
+        AtomicInteger sinceLastForB = new AtomicInteger();
+        Resolver counting = address -> {
+            if (address.getHostString().equals("c.test")) {
+                sinceLastForB.incrementAndGet();
+                throw new UnknownHostException(address.getHostString());
+            }
+            sinceLastForB.set(0);
+            return List.of(address);
+        };
         NettyTransport a = cluster.start(
-                A, options -> options.toBuilder().reconnect(pause, pause).build());
-        Thread.sleep(1_000);
+                A, options -> hasty(options).toBuilder().resolver(counting).build());
+        a.connect(needed, "c.test:7000");
+        IntConsumer awaitAttempts = count -> Await.sure("only c is dialed", () -> {
+            a.send("g", needed, Frame.of(MARK));
+            return sinceLastForB.get() >= count;
+        });
+
+        awaitAttempts.accept(250);
         cluster.startAlone(B, AddedPeersTest::quick);
-        Thread.sleep(200);
+        awaitAttempts.accept(sinceLastForB.get() + 30);
         assertThat(a.isConnected(B)).isFalse();
 
         Await.sure("a connects again", () -> {
