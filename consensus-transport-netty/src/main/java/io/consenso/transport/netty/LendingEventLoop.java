@@ -53,6 +53,7 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     private boolean isEnded;
 
     // First thread only.
+    private @Nullable Thread first;
     private long lendAgainAtNanos = System.nanoTime();
 
     private LendingEventLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory io) {
@@ -94,7 +95,8 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
     @Override
     protected void run() {
         try {
-            if (Thread.currentThread() instanceof LoopThread thread) {
+            first = Thread.currentThread();
+            if (first instanceof LoopThread thread) {
                 thread.lendWith(this, this::lend);
                 threads.execute(this::runSecond);
             }
@@ -105,6 +107,21 @@ final class LendingEventLoop extends SingleThreadIoEventLoop {
             super.run();
         } finally {
             end();
+        }
+    }
+
+    /** Delivers the frames of all ready sockets. The frames that are sent meanwhile leave in the tasks that follow. */
+    @Override
+    protected int runIo() {
+        Thread other = substitute;
+        if (!((other == null ? first : other) instanceof LoopThread thread)) {
+            return super.runIo();
+        }
+        thread.pass().begin();
+        try {
+            return super.runIo();
+        } finally {
+            thread.pass().end();
         }
     }
 

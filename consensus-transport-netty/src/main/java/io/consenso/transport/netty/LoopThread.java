@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A thread of an event loop. A {@link LendingEventLoop} lends it to lanes; other event loops do not. */
 final class LoopThread extends FastThreadLocalThread implements LendingThread {
     private final Surroundings surroundings;
+    private final Pass pass = new Pass();
     private @Nullable EventExecutor loop;
     private @Nullable Predicate<Runnable> lender;
 
@@ -60,5 +61,15 @@ final class LoopThread extends FastThreadLocalThread implements LendingThread {
     @Override
     public boolean lend(Runnable task) {
         return lender != null && lender.test(task);
+    }
+
+    /** This thread only. */
+    Pass pass() {
+        return pass;
+    }
+
+    @Override
+    public boolean afterPass(Runnable task) {
+        return pass.add(task);
     }
 }
