@@ -3,10 +3,8 @@
 package io.consenso.testkit.engine;
 
 import io.consenso.Bytes;
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
@@ -60,7 +58,7 @@ final class GreetingEngine implements EngineFactory<GreetingEngine.Word> {
         return payloadBytesMax;
     }
 
-    private static final class Gossip implements Engine<Word> {
+    private static final class Gossip extends PassiveEngine<Word> {
         private final Boot boot;
         private final List<Ready.Send<Word>> words = new ArrayList<>();
         private final List<Long> refused = new ArrayList<>();
@@ -94,39 +92,6 @@ final class GreetingEngine implements EngineFactory<GreetingEngine.Word> {
         public void propose(List<Proposal> proposals) {
             proposals.forEach(proposal -> refused.add(proposal.id()));
         }
-
-        @Override
-        public void read(long readId) {}
-
-        @Override
-        public void forgotten(PeerId peer) {}
-
-        @Override
-        public void transferLeadership(PeerId to) {}
-
-        @Override
-        public void resign() {}
-
-        @Override
-        public void disconnected(PeerId peer) {}
-
-        @Override
-        public void changeMembership(Membership requested) {}
-
-        @Override
-        public void blockedByDisk(long nanos) {}
-
-        @Override
-        public void persisted(long batch) {}
-
-        @Override
-        public void snapshotTaken(SnapshotMeta meta, long compactTo) {}
-
-        @Override
-        public void snapshotInstalled(SnapshotMeta meta) {}
-
-        @Override
-        public void fetchFailed(Progress.Fetch fetch) {}
 
         @Override
         public Ready<Word> poll() {

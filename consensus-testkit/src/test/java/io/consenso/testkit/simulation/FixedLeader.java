@@ -15,6 +15,7 @@ import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
+import io.consenso.testkit.engine.PassiveEngine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ public final class FixedLeader implements EngineFactory<FixedLeader.Message> {
         return Math.max(1 << 20, payloadBytesMax);
     }
 
-    private static final class Core implements Engine<Message> {
+    private static final class Core extends PassiveEngine<Message> {
         private final Boot boot;
         private final Membership membership;
         private final PeerId leader;
@@ -210,21 +211,6 @@ public final class FixedLeader implements EngineFactory<FixedLeader.Message> {
         }
 
         @Override
-        public void transferLeadership(PeerId to) {}
-
-        @Override
-        public void resign() {}
-
-        @Override
-        public void disconnected(PeerId peer) {}
-
-        @Override
-        public void changeMembership(Membership requested) {}
-
-        @Override
-        public void blockedByDisk(long nanos) {}
-
-        @Override
         public void persisted(long number) {
             durable = Math.max(durable, lastOfBatch.getOrDefault(number, 0L));
             lastOfBatch.keySet().removeIf(older -> older <= number);
@@ -245,9 +231,6 @@ public final class FixedLeader implements EngineFactory<FixedLeader.Message> {
                 compactTo = Optional.of(new LogPosition(upTo, EPOCH));
             }
         }
-
-        @Override
-        public void fetchFailed(Progress.Fetch fetch) {}
 
         @Override
         public void snapshotInstalled(SnapshotMeta meta) {
