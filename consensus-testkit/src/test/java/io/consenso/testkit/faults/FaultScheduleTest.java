@@ -90,6 +90,31 @@ class FaultScheduleTest {
     }
 
     @Test
+    void aKindOccursAsOftenAsItsWeightSays() {
+        FaultOptions options = FaultOptions.everything(2)
+                .withKinds(Set.of(FaultKind.RESET))
+                .withWeight(FaultKind.RESET, 1)
+                .withWeight(FaultKind.CLOCK_JUMP, 9)
+                .withPace(Duration.ofMillis(50), Duration.ofSeconds(1))
+                .withSwarm(false);
+        List<FaultKind> kinds = draw(1, options).faults().stream().map(Fault::kind).toList();
+        assertThat(kinds).containsOnly(FaultKind.RESET, FaultKind.CLOCK_JUMP);
+        assertThat((double) Collections.frequency(kinds, FaultKind.RESET) / kinds.size())
+                .isBetween(0.05, 0.15);
+        assertThatThrownBy(() -> options.withWeight(FaultKind.RESET, 0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aLimitOfZeroLeavesItsKindsOut() {
+        FaultOptions options = FaultOptions.everything(2)
+                .withKinds(Set.of(FaultKind.CRASH, FaultKind.CUT))
+                .withSwarm(false);
+        assertThat(kinds(draw(1, options.withLimits(1, 0)))).containsExactly(FaultKind.CRASH);
+        assertThat(kinds(draw(1, options.withLimits(0, 1)))).containsExactly(FaultKind.CUT);
+        assertThatThrownBy(() -> options.withLimits(-1, 0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void aSingleNodeHasNoNetworkToBreak() {
         FaultSchedule schedule = FaultSchedule.draw(
                 new SplittableRandom(1), FaultOptions.everything(1).withSwarm(false), 1, LENGTH);
