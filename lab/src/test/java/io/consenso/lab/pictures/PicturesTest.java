@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,15 +18,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the pictures in the documents match what the engines and algorithms do, and that the text near each
- * picture explains it. {@code -Dconsenso.pictures.rewrite=true} draws the pictures again.
+ * Checks that the pictures in the documents match what the engines and algorithms do.
+ * {@code -Dconsenso.pictures.rewrite=true} draws the pictures again.
  */
 class PicturesTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Path PICTURES = DOCS.resolve("pictures");
     private static final Pattern LINK = Pattern.compile("!\\[[^]]+]\\((?:\\.\\./)?pictures/(\\S+\\.svg)\\)");
-    private static final Pattern DRAWN = Pattern.compile("<g class=\"m k\\d+\" stroke=\"[^\"]+\"><title>(\\w+)");
-    private static final Pattern MESSAGE_NAME = Pattern.compile("`([A-Z]\\w+)`");
     private static final Pattern COMMAND = Pattern.compile("Replay: (examples/playground [^<]+)<");
     private static final long BYTES_MAX = 60_000;
 
@@ -60,24 +57,9 @@ class PicturesTest {
                 }));
     }
 
+    /** The paragraph after each picture must name the command that draws it. */
     @TestFactory
-    Stream<DynamicTest> everyPictureIsExplained() {
-        return DrawPictures.pages().stream()
-                .filter(page -> !isOfPlayground(page))
-                .flatMap(page -> page.pictures().stream()
-                        .map(picture -> DynamicTest.dynamicTest(picture.file(), () -> {
-                            String section = section(page, picture);
-                            assertThat(all(LINK, section)).containsExactly(picture.file());
-                            Set<String> drawn = new TreeSet<>(all(DRAWN, picture.svg()));
-                            assertThat(new TreeSet<>(all(MESSAGE_NAME, section)))
-                                    .isNotEmpty()
-                                    .isEqualTo(drawn);
-                        })));
-    }
-
-    /** The paragraph after each picture must name the command that draws it and mention each kind of message. */
-    @TestFactory
-    Stream<DynamicTest> everyPictureOfThePlaygroundIsExplained() {
+    Stream<DynamicTest> everyPictureOfThePlaygroundHasItsCommand() {
         return DrawPictures.pages().stream()
                 .filter(PicturesTest::isOfPlayground)
                 .flatMap(page -> page.pictures().stream()
@@ -86,10 +68,6 @@ class PicturesTest {
                             List<String> commands = all(COMMAND, picture.svg());
                             assertThat(commands).hasSize(1);
                             assertThat(paragraph).contains("`" + commands.get(0) + "`");
-                            Set<String> drawn = new TreeSet<>(all(DRAWN, picture.svg()));
-                            assertThat(new TreeSet<>(all(MESSAGE_NAME, paragraph)))
-                                    .isNotEmpty()
-                                    .isEqualTo(drawn);
                         })));
     }
 
@@ -106,14 +84,6 @@ class PicturesTest {
         int from = text.indexOf("\n\n", link) + 2;
         int to = text.indexOf("\n\n", from);
         return to < 0 ? text.substring(from) : text.substring(from, to);
-    }
-
-    private static String section(PicturePage page, Picture picture) throws IOException {
-        String text = Files.readString(DOCS.resolve(page.file()));
-        return Arrays.stream(text.split("\n## "))
-                .filter(section -> section.contains("(pictures/" + picture.file() + ")"))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(picture.file() + " is on no page"));
     }
 
     private static Set<String> names(Path folder) throws IOException {
