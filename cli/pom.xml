@@ -13,6 +13,11 @@
   <name>Consenso :: Command line</name>
   <description>The consenso command, which inspects and changes groups</description>
 
+  <properties>
+    <!-- The examples wait for this module, and its tests with processes mostly wait too. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.consenso</groupId>
