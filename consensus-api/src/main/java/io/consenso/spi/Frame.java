@@ -12,7 +12,7 @@ import java.util.List;
  * @param parts the parts, in order
  */
 public record Frame(List<Bytes> parts) {
-    /** Copies the list. */
+    /** Copies the list, unless it is from {@link List#of}. */
     public Frame {
         parts = List.copyOf(parts);
     }
@@ -25,8 +25,8 @@ public record Frame(List<Bytes> parts) {
     /** Returns the sum of the parts' lengths, in bytes. */
     public long length() {
         long sum = 0;
-        for (Bytes part : parts) {
-            sum += part.length();
+        for (int i = 0; i < parts.size(); i++) {
+            sum += parts.get(i).length();
         }
         return sum;
     }

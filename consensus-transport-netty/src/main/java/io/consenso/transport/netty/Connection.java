@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
@@ -97,7 +98,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void send(String group, Frame frame) {
         boolean isQueued = false;
         try {
-            isQueued = outbox.send(endpoint.receivers().header(group), frame);
+            isQueued = outbox.send(group, frame);
         } finally {
             if (!isQueued && isLossless() && !outbox.isEnding()) {
                 outbox.end();
@@ -155,29 +156,50 @@ final class Connection extends ChannelInboundHandlerAdapter {
             channel.config().setAutoRead(false);
         }
         byte[] body = (byte[]) message;
+        int payloadAt = ReceivedFrame.payloadAfterShortHeader(body);
+        Receivers.Subscription to = endpoint.receivers().find(body, payloadAt);
+        if (to == null) {
+            onOtherRecord(body);
+        } else {
+            onFrame(to, Bytes.wrap(body, payloadAt, body.length - payloadAt), body.length);
+        }
+    }
+
+    /** Handles a heartbeat, a frame without a receiver, or one whose header is long or has other fields. */
+    private void onOtherRecord(byte[] body) throws MalformedFrameException {
         ReceivedFrame frame = ReceivedFrame.parse(body);
         if (frame.group().isPresent()) {
-            endpoint.counters().received(WireFormat.PREFIX_BYTES + body.length);
-        }
-        if (flow == null) {
-            offer(frame);
+            onFrame(endpoint.receivers().find(frame.group().get()), frame.payload(), body.length);
+        } else if (flow == null) {
+            onHeartbeat(frame);
         } else {
-            flow.gate().deliver(() -> offer(frame));
+            flow.gate().deliver(() -> onHeartbeat(frame));
+        }
+    }
+
+    /** Returns true, because a heartbeat is never postponed. */
+    private boolean onHeartbeat(ReceivedFrame frame) {
+        if (frame.isPing()) {
+            outbox.answerPing();
+        }
+        return true;
+    }
+
+    private void onFrame(Receivers.@Nullable Subscription to, Bytes payload, int bodyBytes) {
+        endpoint.counters().received(WireFormat.PREFIX_BYTES + bodyBytes);
+        if (flow == null) {
+            offer(to, payload);
+        } else {
+            flow.gate().deliver(() -> offer(to, payload));
         }
     }
 
     /** Returns false if the frame must be offered again. */
-    private boolean offer(ReceivedFrame frame) {
-        if (frame.group().isEmpty()) {
-            if (frame.isPing()) {
-                outbox.answerPing();
-            }
-            return true;
-        }
+    private boolean offer(Receivers.@Nullable Subscription to, Bytes payload) {
         // The answer to a request would be dropped.
-        Receivers.Delivery delivery = flow != null && outbox.isEnding()
+        Receivers.Delivery delivery = to == null || (flow != null && outbox.isEnding())
                 ? Receivers.Delivery.DROPPED
-                : link.deliver(this, frame.group().get(), frame.payload());
+                : link.deliver(this, to, payload);
         if (delivery == Receivers.Delivery.DROPPED) {
             endpoint.counters().dropped();
         } else if (delivery == Receivers.Delivery.FAILED && isLossless()) {

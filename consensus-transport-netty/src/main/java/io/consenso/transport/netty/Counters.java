@@ -14,8 +14,8 @@ final class Counters {
     private final LongAdder bytesSent = new LongAdder();
     private final LongAdder bytesReceived = new LongAdder();
 
-    void sent(long bytes) {
-        framesSent.increment();
+    void sent(int frames, long bytes) {
+        framesSent.add(frames);
         bytesSent.add(bytes);
     }
 
@@ -26,6 +26,10 @@ final class Counters {
 
     void dropped() {
         framesDropped.increment();
+    }
+
+    void dropped(int frames) {
+        framesDropped.add(frames);
     }
 
     void refused() {

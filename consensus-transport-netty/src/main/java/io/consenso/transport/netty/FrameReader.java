@@ -31,9 +31,11 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
 
     private final byte[] prefix = new byte[WireFormat.PREFIX_BYTES];
     private final ByteBuffer prefixView = ByteBuffer.wrap(prefix);
+    private final CRC32C checksum = new CRC32C();
     private int prefixFilled;
     private State state = State.MAGIC;
     private int length;
+    private int expectedChecksum;
     private byte[] body = EMPTY;
     private int bodyFilled;
     private int bodyBytesMax = WireFormat.HANDSHAKE_BYTES_MAX;
@@ -173,19 +175,32 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
     }
 
     private void readPrefix(ByteBuf in) throws MalformedFrameException {
-        if (fillPrefix(in, WireFormat.PREFIX_BYTES)) {
-            length = prefixView.getInt(0);
-            if (length < 0 || length > bodyBytesMax) {
-                throw new MalformedFrameException(
-                        "a frame of " + Integer.toUnsignedLong(length) + " bytes exceeds the limit of " + bodyBytesMax);
-            }
-            bodyFilled = 0;
-            state = State.GATE;
+        long both;
+        if (prefixFilled == 0 && in.readableBytes() >= WireFormat.PREFIX_BYTES) {
+            both = in.readLong();
+        } else if (fillPrefix(in, WireFormat.PREFIX_BYTES)) {
+            both = prefixView.getLong(0);
+        } else {
+            return;
         }
+        length = (int) (both >>> Integer.SIZE);
+        expectedChecksum = (int) both;
+        if (length < 0 || length > bodyBytesMax) {
+            throw new MalformedFrameException(
+                    "a frame of " + Integer.toUnsignedLong(length) + " bytes exceeds the limit of " + bodyBytesMax);
+        }
+        bodyFilled = 0;
+        state = State.GATE;
     }
 
     private void readBody(ChannelHandlerContext ctx, ByteBuf in) throws MalformedFrameException {
         int count = Math.min(length - bodyFilled, in.readableBytes());
+        if (count == length) {
+            byte[] whole = new byte[length];
+            in.readBytes(whole);
+            passOn(ctx, whole);
+            return;
+        }
         if (bodyFilled + count > body.length) {
             body = Arrays.copyOf(body, capacityFor(bodyFilled + count));
         }
@@ -194,8 +209,9 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
         if (bodyFilled < length) {
             gate.onPart(bodyFilled, body.length);
         } else {
-            ctx.fireChannelRead(take());
-            gate.onComplete();
+            byte[] complete = body;
+            body = EMPTY;
+            passOn(ctx, complete);
         }
     }
 
@@ -207,16 +223,15 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
         return capacity;
     }
 
-    private byte[] take() throws MalformedFrameException {
-        byte[] complete = body;
-        CRC32C checksum = new CRC32C();
-        checksum.update(complete);
-        if ((int) checksum.getValue() != prefixView.getInt(Integer.BYTES)) {
+    private void passOn(ChannelHandlerContext ctx, byte[] complete) throws MalformedFrameException {
+        checksum.reset();
+        checksum.update(complete, 0, complete.length);
+        if ((int) checksum.getValue() != expectedChecksum) {
             throw new MalformedFrameException("wrong checksum in a frame of " + complete.length + " bytes");
         }
-        body = EMPTY;
         state = State.PREFIX;
-        return complete;
+        ctx.fireChannelRead(complete);
+        gate.onComplete();
     }
 
     /**

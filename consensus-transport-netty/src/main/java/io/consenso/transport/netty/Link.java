@@ -118,9 +118,9 @@ final class Link {
      * Passes a frame to the receiver of its group. Drops it if the connection is not the current one or the group has
      * no receiver.
      */
-    synchronized Receivers.Delivery deliver(Connection connection, String group, Bytes payload) {
-        return current == connection && reaches(group)
-                ? receivers.deliver(group, peer, payload, kind != Kind.MEMBER)
+    synchronized Receivers.Delivery deliver(Connection connection, Receivers.Subscription to, Bytes payload) {
+        return current == connection && reaches(to.group())
+                ? receivers.deliver(to, peer, payload, kind != Kind.MEMBER)
                 : Receivers.Delivery.DROPPED;
     }
 }

@@ -17,6 +17,11 @@ import java.util.Optional;
  * @param payload a view of the received array, not a copy
  */
 record ReceivedFrame(Optional<String> group, boolean isPing, Bytes payload) {
+    /** Returns where the payload begins. Returns 0 unless the header is complete and one byte holds its length. */
+    static int payloadAfterShortHeader(byte[] body) {
+        return body.length > 0 && body[0] >= 0 && body[0] < body.length ? 1 + body[0] : 0;
+    }
+
     static ReceivedFrame parse(byte[] body) throws MalformedFrameException {
         try {
             CodedInputStream in = CodedInputStream.newInstance(body);

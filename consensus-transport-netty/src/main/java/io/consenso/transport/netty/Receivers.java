@@ -9,10 +9,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The receivers of the frames, by group. Thread-safe. */
 final class Receivers {
-    private final Map<String, Subscription> byGroup = new ConcurrentHashMap<>();
+    /** The key is the encoded header, so that a frame finds its receiver without being parsed. */
+    private final Map<Bytes, Subscription> byHeader = new ConcurrentHashMap<>();
+
     private final RateLimitedLog log;
     private volatile boolean isClosed;
 
@@ -20,18 +23,33 @@ final class Receivers {
         this.log = log;
     }
 
-    /** A receiver and the encoded frame header of its group, which is encoded only once. */
-    private record Subscription(Receiver receiver, Bytes header) {}
+    /** The receiver of a group. */
+    static final class Subscription {
+        private final String group;
+        private final Receiver receiver;
+        private volatile boolean isEnded;
+
+        private Subscription(String group, Receiver receiver) {
+            this.group = group;
+            this.receiver = receiver;
+        }
+
+        String group() {
+            return group;
+        }
+    }
 
     void subscribe(String group, Receiver receiver) {
-        Subscription added = new Subscription(receiver, WireFormat.header(group));
-        if (byGroup.putIfAbsent(group, added) != null) {
+        if (byHeader.putIfAbsent(WireFormat.header(group), new Subscription(group, receiver)) != null) {
             throw new IllegalStateException("group " + group + " already has a receiver");
         }
     }
 
     void unsubscribe(String group) {
-        byGroup.remove(group);
+        Subscription removed = byHeader.remove(WireFormat.header(group));
+        if (removed != null) {
+            removed.isEnded = true;
+        }
     }
 
     /** Stops all calls to receivers. */
@@ -39,9 +57,15 @@ final class Receivers {
         isClosed = true;
     }
 
-    Bytes header(String group) {
-        Subscription subscription = byGroup.get(group);
-        return subscription == null ? WireFormat.header(group) : subscription.header;
+    @Nullable
+    Subscription find(String group) {
+        return byHeader.get(WireFormat.header(group));
+    }
+
+    /** Returns the subscription whose {@link WireFormat#header} fills the first bytes of the body, if there is one. */
+    @Nullable
+    Subscription find(byte[] body, int headerBytes) {
+        return byHeader.get(Bytes.wrap(body, 0, headerBytes));
     }
 
     /** What has become of a frame. */
@@ -53,8 +77,8 @@ final class Receivers {
     }
 
     /** Passes a frame to the receiver of the group, which may postpone it if it is from a client. */
-    Delivery deliver(String group, PeerId from, Bytes payload, boolean isFromClient) {
-        Subscription subscription = byGroup.get(group);
+    Delivery deliver(Subscription found, PeerId from, Bytes payload, boolean isFromClient) {
+        Subscription subscription = found.isEnded ? find(found.group) : found;
         if (subscription == null || isClosed) {
             return Delivery.DROPPED;
         }
@@ -66,7 +90,7 @@ final class Receivers {
             return Delivery.TAKEN;
         } catch (Throwable t) {
             // Catch all errors: the same connection also serves the other groups.
-            log.receiverThrew(group, t);
+            log.receiverThrew(subscription.group, t);
             return Delivery.FAILED;
         }
     }
@@ -84,9 +108,9 @@ final class Receivers {
     }
 
     private void tell(Predicate<String> groups, Consumer<Receiver> event) {
-        byGroup.forEach((group, subscription) -> {
-            if (!isClosed && groups.test(group)) {
-                guard(group, () -> event.accept(subscription.receiver));
+        byHeader.forEach((header, subscription) -> {
+            if (!isClosed && groups.test(subscription.group)) {
+                guard(subscription.group, () -> event.accept(subscription.receiver));
             }
         });
     }

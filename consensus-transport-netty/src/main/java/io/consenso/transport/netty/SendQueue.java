@@ -2,20 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import io.consenso.Bytes;
 import io.consenso.spi.Frame;
-import io.consenso.spi.MemoryBudget;
+import io.consenso.transport.netty.FrameBuffers.Buffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,19 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
 final class SendQueue {
-    /**
-     * Measured memory overhead of a queued frame, in bytes: the buffer object, the rounding of the pool and the queue
-     * node.
-     */
-    static final int FRAME_COST_BYTES = 160;
-
     private final Channel channel;
     private final Counters counters;
     private final SendQuota quota;
     private final int frameBytesMax;
-    private final long bytesMax;
-    private final Queue<Queued> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final FrameBuffers waiting;
+    private final Runnable draining = this::drainInTurn;
     private final AtomicBoolean isWakeUpDue = new AtomicBoolean();
     private volatile boolean isEnding;
     private volatile boolean isClosed;
@@ -45,21 +34,18 @@ final class SendQueue {
     private Turns.@Nullable Share turns;
     private int pieceBytesMax = Integer.MAX_VALUE;
     private Runnable onWritten = () -> {};
-    private @Nullable Queued current;
+    private @Nullable Buffer current;
     private int writesInProgress;
     private long writtenBytes;
     private boolean hasWritten;
     private boolean isHeartbeatDue;
-
-    /** @param cost the memory that the frame holds on the account */
-    private record Queued(ByteBuf bytes, MemoryBudget.Account account, long cost) {}
 
     SendQueue(Channel channel, NettyOptions options, Counters counters, SendQuota quota) {
         this.channel = channel;
         this.counters = counters;
         this.quota = quota;
         this.frameBytesMax = options.frameBytesMax();
-        this.bytesMax = options.outboundBytesMax();
+        waiting = new FrameBuffers(channel, quota, options.outboundBytesMax());
     }
 
     /**
@@ -74,34 +60,19 @@ final class SendQueue {
 
     /** Returns whether there is room for a frame that the sender can hold back. Thread-safe. */
     boolean hasRoom(long frameBytes) {
-        long cost = frameBytes + FRAME_COST_BYTES;
-        return waitingBytes.get() + cost <= bytesMax && quota.hasRoom(cost);
+        return waiting.hasRoom(frameBytes);
     }
 
     /** Queues a frame. Returns false if it is too long, or if the queue is full or ends. Thread-safe. */
-    boolean send(Bytes header, Frame frame) {
-        int overhead = WireFormat.overheadBytes(header);
+    boolean send(String group, Frame frame) {
+        int overhead = WireFormat.overheadBytes(group);
         long payload = frame.length();
         if (overhead > WireFormat.OVERHEAD_BYTES_MAX || payload > frameBytesMax || isEnding) {
             return false;
         }
-        long cost = overhead + payload + FRAME_COST_BYTES;
-        MemoryBudget.Account account = waitingBytes.get() + cost <= bytesMax ? quota.tryAcquire(cost) : null;
-        if (account == null) {
+        if (!waiting.add(group, frame, Math.toIntExact(overhead + payload))) {
             return false;
         }
-        ByteBuf encoded = null;
-        try {
-            encoded = WireFormat.frame(channel.alloc(), header, frame);
-            waiting.add(new Queued(encoded, account, cost));
-        } catch (Throwable t) {
-            if (encoded != null) {
-                encoded.release();
-            }
-            account.release(cost);
-            throw t;
-        }
-        waitingBytes.addAndGet(cost);
         wakeUp();
         return true;
     }
@@ -135,9 +106,9 @@ final class SendQueue {
     void wakeUp() {
         if (isClosed) {
             discard();
-        } else if (isWakeUpDue.compareAndSet(false, true)) {
+        } else if (!isWakeUpDue.get() && isWakeUpDue.compareAndSet(false, true)) {
             try {
-                channel.eventLoop().execute(this::drainInTurn);
+                channel.eventLoop().execute(draining);
             } catch (RejectedExecutionException e) {
                 // The transport is closing.
                 isClosed = true;
@@ -164,7 +135,7 @@ final class SendQueue {
 
     private void awaitTurn(Turns.Share ofClients) {
         try {
-            ofClients.await(this::drainInTurn);
+            ofClients.await(draining);
         } catch (OutOfMemoryError e) {
             isWakeUpDue.set(false);
         }
@@ -200,24 +171,23 @@ final class SendQueue {
         if (current == null) {
             current = waiting.poll();
             if (current != null) {
-                waitingBytes.addAndGet(-current.cost);
-                counters.sent(current.cost - FRAME_COST_BYTES);
+                counters.sent(current.frames(), current.length());
             }
         }
         return current != null;
     }
 
     private void writePiece() {
-        Queued frame = Objects.requireNonNull(current);
-        int rest = frame.bytes.readableBytes();
+        Buffer frames = Objects.requireNonNull(current);
+        int rest = frames.bytes().readableBytes();
         hasWritten = true;
         if (rest > pieceBytesMax) {
             ChannelPromise written = promise(null, pieceBytesMax);
-            write(frame.bytes.readRetainedSlice(pieceBytesMax), written);
+            write(frames.bytes().readRetainedSlice(pieceBytesMax), written);
         } else {
-            ChannelPromise written = promise(frame, rest + FRAME_COST_BYTES);
+            ChannelPromise written = promise(frames, rest + frames.cost() - frames.length());
             current = null;
-            write(frame.bytes, written);
+            write(frames.bytes(), written);
         }
     }
 
@@ -226,17 +196,17 @@ final class SendQueue {
         channel.write(bytes, written);
     }
 
-    /** @param finished the frame that ends with this write, if any */
-    private ChannelPromise promise(@Nullable Queued finished, long progress) {
+    /** @param finished the buffer that ends with this write, if any */
+    private ChannelPromise promise(@Nullable Buffer finished, long progress) {
         ChannelFutureListener listener = done -> afterWrite(done, finished, progress);
         return channel.newPromise().addListener(listener);
     }
 
-    private void afterWrite(ChannelFuture done, @Nullable Queued finished, long progress) {
+    private void afterWrite(ChannelFuture done, @Nullable Buffer finished, long progress) {
         writesInProgress--;
         writtenBytes += progress;
         if (finished != null) {
-            finished.account.release(finished.cost);
+            finished.onWritten();
         }
         if (!done.isSuccess()) {
             channel.close();
@@ -265,19 +235,19 @@ final class SendQueue {
      */
     void close() {
         isClosed = true;
-        Queued unfinished = current;
+        Buffer unfinished = current;
         current = null;
         if (unfinished != null) {
-            unfinished.bytes.release();
+            unfinished.bytes().release();
         }
         discard();
         quota.close();
     }
 
     private void discard() {
-        for (Queued frame = waiting.poll(); frame != null; frame = waiting.poll()) {
-            frame.bytes.release();
-            counters.dropped();
+        for (Buffer frames = waiting.poll(); frames != null; frames = waiting.poll()) {
+            frames.bytes().release();
+            counters.dropped(frames.frames());
         }
     }
 }

@@ -28,8 +28,12 @@ final class SendQuota {
         longFrames = memory.share(use);
     }
 
+    static boolean isShort(long bytes) {
+        return bytes <= SHORT_BYTES_MAX;
+    }
+
     private Account accountFor(long bytes) {
-        return (bytes <= SHORT_BYTES_MAX ? shortFrames : longFrames).account();
+        return (isShort(bytes) ? shortFrames : longFrames).account();
     }
 
     /** Takes the memory of a frame. Returns the account on which to release it, or null if there is no room. */
@@ -43,8 +47,15 @@ final class SendQuota {
         return null;
     }
 
+    /** Like {@link #tryAcquire}, for short frames that may follow. Null reports no shortage, because nothing waits. */
+    @Nullable
+    Account tryAhead(long bytes) {
+        Account account = shortFrames.account();
+        return !(isForClient && isHalfUsed()) && account.hasRoom(bytes) && account.tryAcquire(bytes) ? account : null;
+    }
+
     private boolean tryGuaranteed(Account account, long bytes) {
-        if (bytes <= SHORT_BYTES_MAX) {
+        if (isShort(bytes)) {
             return false;
         }
         synchronized (this) {
@@ -59,7 +70,7 @@ final class SendQuota {
 
     /** Each member gets one long frame at a time, so that slow members cannot keep entries from a quorum. */
     private boolean isGuaranteed(Account account, long bytes) {
-        return !isForClient && bytes > SHORT_BYTES_MAX && account.heldBytes() == 0;
+        return !isForClient && !isShort(bytes) && account.heldBytes() == 0;
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.consenso.Bytes;
 import io.consenso.spi.Frame;
@@ -12,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -45,10 +47,12 @@ final class WireFormat {
      */
     static final int HANDSHAKE_BYTES_MAX = 4096;
 
+    /** The tag of {@code FrameHeader.group}: the number of the field, and a type that has a length. */
+    private static final byte GROUP_TAG = FrameHeader.GROUP_FIELD_NUMBER << 3 | 2;
+
     private static final Bytes HEARTBEAT = delimited(FrameHeader.getDefaultInstance());
     private static final Bytes PING =
             delimited(FrameHeader.newBuilder().setPing(true).build());
-    private static final Frame NOTHING = new Frame(List.of());
 
     private WireFormat() {}
 
@@ -58,7 +62,56 @@ final class WireFormat {
 
     /** Returns the encoded header of the group, preceded by its length. */
     static Bytes header(String group) {
-        return delimited(FrameHeader.newBuilder().setGroup(group).build());
+        ByteBuffer header = ByteBuffer.allocate(overheadBytes(group) - PREFIX_BYTES);
+        putHeader(header, group);
+        return Bytes.wrap(header.array());
+    }
+
+    /** Returns the size of a frame of this group without its payload. */
+    static int overheadBytes(String group) {
+        int headerBytes = headerBytes(nameBytes(group));
+        return PREFIX_BYTES + varintBytes(headerBytes) + headerBytes;
+    }
+
+    private static int headerBytes(int nameBytes) {
+        return 1 + varintBytes(nameBytes) + nameBytes;
+    }
+
+    private static int nameBytes(String group) {
+        return isAscii(group) ? group.length() : group.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int varintBytes(int value) {
+        return CodedOutputStream.computeUInt32SizeNoTag(value);
+    }
+
+    private static void putVarint(ByteBuffer target, int value) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            target.put((byte) (rest | 0x80));
+        }
+        target.put((byte) rest);
+    }
+
+    /** Writes what {@link FrameHeader#writeDelimitedTo} would. Allocates nothing if the name is ASCII. */
+    private static void putHeader(ByteBuffer target, String group) {
+        byte[] utf8 = isAscii(group) ? null : group.getBytes(StandardCharsets.UTF_8);
+        int nameBytes = utf8 == null ? group.length() : utf8.length;
+        putVarint(target, headerBytes(nameBytes));
+        target.put(GROUP_TAG);
+        putVarint(target, nameBytes);
+        for (int i = 0; i < nameBytes; i++) {
+            target.put(utf8 == null ? (byte) group.charAt(i) : utf8[i]);
+        }
     }
 
     private static Bytes delimited(FrameHeader header) {
@@ -72,34 +125,24 @@ final class WireFormat {
     }
 
     static ByteBuf heartbeat(ByteBufAllocator allocator) {
-        return frame(allocator, HEARTBEAT, NOTHING);
+        return record(allocator, HEARTBEAT);
     }
 
     static ByteBuf ping(ByteBufAllocator allocator) {
-        return frame(allocator, PING, NOTHING);
+        return record(allocator, PING);
     }
 
     static ByteBuf message(ByteBufAllocator allocator, MessageLite message) {
-        return frame(allocator, Bytes.wrap(message.toByteArray()), NOTHING);
+        return record(allocator, Bytes.wrap(message.toByteArray()));
     }
 
-    /** Returns the size of the frame without its payload. */
-    static int overheadBytes(Bytes header) {
-        return PREFIX_BYTES + header.length();
-    }
-
-    /** Encodes the frame into one pooled buffer. This is the only copy of its parts. */
-    static ByteBuf frame(ByteBufAllocator allocator, Bytes header, Frame frame) {
-        int length = Math.toIntExact(overheadBytes(header) + frame.length());
+    private static ByteBuf record(ByteBufAllocator allocator, Bytes body) {
+        int length = PREFIX_BYTES + body.length();
         ByteBuf buffer = allocator.directBuffer(length, length);
         try {
-            ByteBuffer bytes = buffer.nioBuffer(0, length);
-            bytes.position(PREFIX_BYTES);
-            header.copyTo(bytes);
-            for (Bytes part : frame.parts()) {
-                part.copyTo(bytes);
-            }
-            seal(bytes.flip());
+            ByteBuffer bytes = buffer.nioBuffer(0, length).position(PREFIX_BYTES);
+            body.copyTo(bytes);
+            seal(bytes, 0, new CRC32C());
             return buffer.writerIndex(length);
         } catch (Throwable t) {
             buffer.release();
@@ -107,11 +150,28 @@ final class WireFormat {
         }
     }
 
-    /** Writes the length and the checksum into the first bytes of the record. */
-    private static void seal(ByteBuffer record) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(record.position(PREFIX_BYTES));
-        record.putInt(0, record.limit() - PREFIX_BYTES);
-        record.putInt(Integer.BYTES, (int) checksum.getValue());
+    /**
+     * Writes the record of a frame at the position of the buffer. This is the only copy of its parts.
+     *
+     * @param checksum is overwritten
+     */
+    static void putFrame(ByteBuffer target, String group, Frame frame, CRC32C checksum) {
+        int start = target.position();
+        putHeader(target.position(start + PREFIX_BYTES), group);
+        List<Bytes> parts = frame.parts();
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).copyTo(target);
+        }
+        seal(target, start, checksum);
+    }
+
+    /** Writes the length and the checksum of the record between the start and the position of the buffer. */
+    private static void seal(ByteBuffer target, int start, CRC32C checksum) {
+        int end = target.position();
+        int limit = target.limit();
+        checksum.reset();
+        checksum.update(target.limit(end).position(start + PREFIX_BYTES));
+        target.limit(limit).putInt(start, end - start - PREFIX_BYTES);
+        target.putInt(start + Integer.BYTES, (int) checksum.getValue());
     }
 }

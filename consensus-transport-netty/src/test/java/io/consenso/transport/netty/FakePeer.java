@@ -4,13 +4,14 @@ package io.consenso.transport.netty;
 
 import com.google.protobuf.MessageLite;
 import io.consenso.Bytes;
-import io.consenso.spi.Frame;
+import io.consenso.transport.netty.proto.FrameHeader;
 import io.consenso.transport.netty.proto.Handshake;
 import io.consenso.transport.netty.proto.Hello;
 import io.consenso.transport.netty.proto.Verdict;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The other side of a connection on a plain socket. It sends only what a test tells it to send. */
 final class FakePeer implements AutoCloseable {
@@ -125,8 +127,22 @@ final class FakePeer implements AutoCloseable {
         return this;
     }
 
+    /** Encodes a frame with the generated code, and not as the transport does. */
     static byte[] frameBytes(String group, Bytes payload) {
-        return bytes(WireFormat.frame(UnpooledByteBufAllocator.DEFAULT, WireFormat.header(group), Frame.of(payload)));
+        return frameBytes(FrameHeader.newBuilder().setGroup(group).build(), payload);
+    }
+
+    static byte[] frameBytes(FrameHeader header, Bytes payload) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            header.writeDelimitedTo(out);
+            payload.writeTo(out);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        Bytes body = Bytes.wrap(out.toByteArray());
+        return Bytes.concat(List.of(Bytes.wrap(prefix(body.length(), body.crc32c())), body))
+                .toArray();
     }
 
     static byte[] recordBytes(MessageLite message) {

@@ -52,7 +52,7 @@ class HeartbeatTest {
     void aFrameThatTheEventLoopRefusedIsSentWithTheNextHeartbeat() {
         startHeartbeat();
         channel.isOutOfMemory = true;
-        assertThatCode(() -> outbox.send(WireFormat.header("g"), Frame.of(Bytes.ofUtf8("frame"))))
+        assertThatCode(() -> outbox.send("g", Frame.of(Bytes.ofUtf8("frame"))))
                 .doesNotThrowAnyException();
         channel.isOutOfMemory = false;
         channel.runPendingTasks();

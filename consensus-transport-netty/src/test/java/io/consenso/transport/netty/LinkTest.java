@@ -37,6 +37,10 @@ class LinkTest {
         return new Connection(endpoint, link, instance, isDialed, new EmbeddedChannel());
     }
 
+    private Receivers.Subscription subscription() {
+        return Objects.requireNonNull(endpoint.receivers().find("g"));
+    }
+
     LinkTest() throws IOException {}
 
     @Test
@@ -44,11 +48,27 @@ class LinkTest {
         Recorder recorder = new Recorder();
         endpoint.receivers().subscribe("g", recorder);
         link.attach(older);
-        assertThat(link.deliver(older, "g", Bytes.ofLong(1))).isEqualTo(Receivers.Delivery.TAKEN);
+        assertThat(link.deliver(older, subscription(), Bytes.ofLong(1))).isEqualTo(Receivers.Delivery.TAKEN);
         link.attach(connection(1));
-        assertThat(link.deliver(older, "g", Bytes.ofLong(2))).isEqualTo(Receivers.Delivery.DROPPED);
+        assertThat(link.deliver(older, subscription(), Bytes.ofLong(2))).isEqualTo(Receivers.Delivery.DROPPED);
         assertThat(recorder.frames).containsExactly(Bytes.ofLong(1));
         assertThat(recorder.disconnects).containsExactly(A);
+    }
+
+    /** A postponed frame keeps the subscription that it has found. */
+    @Test
+    void aFrameForAnEndedSubscriptionGoesToTheNextOneOrNowhere() {
+        Recorder former = new Recorder();
+        Recorder next = new Recorder();
+        endpoint.receivers().subscribe("g", former);
+        Receivers.Subscription found = subscription();
+        link.attach(older);
+        endpoint.receivers().unsubscribe("g");
+        assertThat(link.deliver(older, found, Bytes.ofLong(1))).isEqualTo(Receivers.Delivery.DROPPED);
+        endpoint.receivers().subscribe("g", next);
+        link.deliver(older, found, Bytes.ofLong(2));
+        assertThat(former.frames).isEmpty();
+        assertThat(next.frames).containsExactly(Bytes.ofLong(2));
     }
 
     @Test
@@ -60,7 +80,7 @@ class LinkTest {
             assertThat(link.connection()).isSameAs(older);
         });
         link.attach(older);
-        link.deliver(older, "g", Bytes.EMPTY);
+        link.deliver(older, subscription(), Bytes.EMPTY);
         attaching.join();
         assertThat(link.connection()).isNotSameAs(older);
     }

@@ -9,19 +9,24 @@ import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(NoLeaks.class)
 class SendQueueTest {
     private static final PeerId A = PeerId.of("a");
-    private static final Bytes HEADER = WireFormat.header("g");
     private static final Frame FRAME = Frame.of(Bytes.wrap(new byte[1000]));
+    private static final Frame SHORT = Frame.of(Bytes.ofLong(1));
+    private static final int SHORT_BYTES = 20;
 
     private final CountsFlushes flushes = new CountsFlushes();
     private final EmbeddedChannel channel = new EmbeddedChannel(flushes);
@@ -39,7 +44,7 @@ class SendQueueTest {
     @Test
     void aBurstIsSentInOneFlush() {
         for (int i = 0; i < 5; i++) {
-            outbox.send(HEADER, FRAME);
+            outbox.send("g", FRAME);
         }
         assertThat(flushes.count).isZero();
         channel.runPendingTasks();
@@ -52,11 +57,11 @@ class SendQueueTest {
     @Test
     void framesAreDroppedWhileTheQueueIsFull() {
         for (int i = 0; i < 7; i++) {
-            assertThat(outbox.send(HEADER, FRAME)).isEqualTo(i < 5);
+            assertThat(outbox.send("g", FRAME)).isEqualTo(i < 5);
         }
         assertThat(budget.usedBytes()).isBetween(5000L, 6000L);
         channel.runPendingTasks();
-        outbox.send(HEADER, FRAME);
+        outbox.send("g", FRAME);
         channel.runPendingTasks();
         assertThat(releaseOutbound()).isEqualTo(6);
         assertThat(budget.usedBytes()).isZero();
@@ -64,9 +69,9 @@ class SendQueueTest {
 
     @Test
     void nothingIsKeptAfterClose() {
-        outbox.send(HEADER, FRAME);
+        outbox.send("g", FRAME);
         outbox.close();
-        assertThat(outbox.send(HEADER, FRAME)).isFalse();
+        assertThat(outbox.send("g", FRAME)).isFalse();
         channel.runPendingTasks();
         assertThat(releaseOutbound()).isZero();
         assertThat(counters.read().framesDropped()).isEqualTo(1);
@@ -74,20 +79,65 @@ class SendQueueTest {
     }
 
     @Test
-    void smallFramesAreCountedWithTheMemoryThatTheyTake() {
-        Frame small = Frame.of(Bytes.wrap(new byte[1]));
-        int dropped = 0;
-        for (int i = 0; i < 100; i++) {
-            dropped += outbox.send(HEADER, small) ? 0 : 1;
+    void shortFramesShareBuffersAndAreCountedWithTheMemoryThatThoseTake() {
+        int queued = 0;
+        while (outbox.send("g", SHORT)) {
+            queued++;
         }
-        assertThat(dropped).isBetween(50, 70);
+        assertThat(queued * SHORT_BYTES).isBetween(3000, 6000);
+        assertThat(budget.usedBytes()).isBetween(5800L, 6000L);
         channel.runPendingTasks();
-        releaseOutbound();
-        for (int i = 0; i < 30; i++) {
-            outbox.send(HEADER, small);
+        assertThat(releaseOutbound()).isLessThan(queued / 10);
+        assertThat(counters.read().framesSent()).isEqualTo(queued);
+        assertThat(counters.read().bytesSent()).isEqualTo((long) queued * SHORT_BYTES);
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void theBuffersFollowTheSizeOfTheBursts() {
+        sendBursts(3, 100);
+        assertThat(sendBursts(1, 100)).isEqualTo(1);
+        sendBursts(10, 1);
+        outbox.send("g", SHORT);
+        assertThat(budget.usedBytes()).isLessThan(500);
+        outbox.send("g", SHORT);
+        outbox.close();
+        assertThat(counters.read().framesDropped()).isEqualTo(2);
+    }
+
+    /** Returns how many buffers were written. */
+    private int sendBursts(int bursts, int frames) {
+        for (int burst = 0; burst < bursts; burst++) {
+            for (int i = 0; i < frames; i++) {
+                assertThat(outbox.send("g", SHORT)).isTrue();
+            }
+            channel.runPendingTasks();
         }
-        channel.runPendingTasks();
-        assertThat(releaseOutbound()).isEqualTo(30);
+        return releaseOutbound();
+    }
+
+    @Test
+    void shortAndLongFramesKeepTheirOrder() {
+        Random random = new Random(1);
+        List<Bytes> expected = new ArrayList<>();
+        for (int i = 0; i < 2000; i++) {
+            byte[] payload = new byte[random.nextInt(random.nextBoolean() ? 50 : 1001)];
+            random.nextBytes(payload);
+            if (outbox.send("g", Frame.of(Bytes.wrap(payload)))) {
+                expected.add(Bytes.wrap(FakePeer.frameBytes("g", Bytes.wrap(payload))));
+            }
+            if (random.nextInt(10) == 0 || i == 1999) {
+                channel.runPendingTasks();
+            }
+        }
+        List<Bytes> written = new ArrayList<>();
+        for (ByteBuf frames = channel.readOutbound(); frames != null; frames = channel.readOutbound()) {
+            written.add(Bytes.wrap(ByteBufUtil.getBytes(frames)));
+            frames.release();
+        }
+        assertThat(expected).hasSizeBetween(1000, 1999);
+        assertThat(Bytes.concat(written)).isEqualTo(Bytes.concat(expected));
+        assertThat(budget.usedBytes()).isZero();
     }
 
     private int releaseOutbound() {

@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport.Receiver;
+import io.consenso.transport.netty.proto.FrameHeader;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -135,6 +136,22 @@ class TrafficTest {
         a.send("g", B, Frame.of(longest));
         recorder.awaitFrame(longest);
         assertThat(a.stats().framesSent()).isEqualTo(1);
+    }
+
+    @Test
+    void everyFormOfAHeaderFindsItsReceiver() throws IOException {
+        NettyTransport b = cluster.startAlone(B, options -> options);
+        try (FakePeer a = FakePeer.connected(b.localAddress(), "a", "b")) {
+            for (String group : List.of("", "g", "gr\u00fcn", "g".repeat(125), "g".repeat(126), "g".repeat(300))) {
+                Recorder recorder = new Recorder();
+                b.subscribe(group, recorder);
+                FrameHeader withOtherField =
+                        FrameHeader.newBuilder().setGroup(group).setPing(true).build();
+                a.frame(group, Bytes.EMPTY).raw(FakePeer.frameBytes(withOtherField, Bytes.ofLong(1)));
+                recorder.awaitFrame(Bytes.ofLong(1));
+                assertThat(recorder.frames).containsExactly(Bytes.EMPTY, Bytes.ofLong(1));
+            }
+        }
     }
 
     @Test

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
@@ -36,6 +42,29 @@ class WireFormatProperties {
                 .isEqualTo(payloads.stream()
                         .map(payload -> new ReceivedFrame(asCarried, false, Bytes.of(payload)))
                         .toList());
+    }
+
+    @Property(tries = 300)
+    void aFrameIsEncodedAsByTheGeneratedCode(
+            @ForAll("names") String group, @ForAll @Size(max = 3) List<byte[]> parts, @ForAll @IntRange(max = 9) int at) {
+        Frame frame = new Frame(parts.stream().map(Bytes::wrap).toList());
+        byte[] expected = FakePeer.frameBytes(group, frame.toBytes());
+        ByteBuffer target = ByteBuffer.allocate(at + expected.length + 1).position(at);
+
+        WireFormat.putFrame(target, group, frame, new CRC32C());
+
+        assertThat(Arrays.copyOfRange(target.array(), at, target.position())).isEqualTo(expected);
+        assertThat(target.remaining()).isEqualTo(1);
+        assertThat(WireFormat.overheadBytes(group) + frame.length()).isEqualTo(expected.length);
+    }
+
+    /** Any text, and names around the lengths at which a varint gets its second byte. */
+    @Provide
+    Arbitrary<String> names() {
+        return Arbitraries.oneOf(
+                Arbitraries.strings().all(),
+                Arbitraries.strings().withCharRange('\u007e', '\u0081').withChars('\ud800', '\udc00'),
+                Arbitraries.strings().ascii().ofMinLength(122).ofMaxLength(131));
     }
 
     @Property(tries = 300)
