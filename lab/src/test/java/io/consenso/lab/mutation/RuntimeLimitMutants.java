@@ -28,7 +28,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
-                        "RunningReplica",
+                        "StartChecks",
                         "state.group().ifPresent(setup::requireFits);",
                         "",
                         "ReplicaFormationTest#aReplicaDoesNotStartWithOtherVotersThanItsGroupHas"),

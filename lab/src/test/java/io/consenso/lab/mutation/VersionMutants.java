@@ -36,7 +36,7 @@ final class VersionMutants {
                 mutant(
                         "version-not-checked-at-a-start",
                         "A replica that does not support the version of its group does not start.",
-                        "RunningReplica",
+                        "StartChecks",
                         "SupportedVersion.require(state.version(), context.version());",
                         "",
                         "ReplicaVersionTest#anOlderBuildDoesNotStartAfterTheVersionHasRisen"),

@@ -2,12 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Style;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The configuration that all members of a group must share.
@@ -16,6 +21,8 @@ import java.util.Optional;
  * @param <M> the engine's message type
  */
 public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Style style) {
+    private static final int DESCRIPTION_LENGTH_MAX = 4_000;
+
     /** Returns the configuration that is stored with the log and compared at each start. */
     public Optional<GroupConfig> config() {
         return founders.map(this::config);
@@ -37,8 +44,8 @@ public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engi
     /** Throws {@link IllegalArgumentException} if this replica was started with other voters or settings. */
     public void requireFits(GroupConfig group) {
         if (!fits(group)) {
-            throw new IllegalArgumentException("this replica belongs to a group of " + StoredState.describe(group)
-                    + " and cannot be started for one of " + StoredState.describe(configFor(group)));
+            throw new IllegalArgumentException("this replica belongs to a group of " + describe(group)
+                    + " and cannot be started for one of " + describe(configFor(group)));
         }
     }
 
@@ -61,5 +68,26 @@ public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engi
         return Membership.of(
                 group.getVotersList().stream().map(PeerId::of).toList(),
                 group.getWitnessesList().stream().map(PeerId::of).toList());
+    }
+
+    /** Returns text that is safe to show, because the configuration may come from a peer or a backup. */
+    public static String describe(GroupConfig config) {
+        String witnesses = config.getWitnessesCount() == 0 ? "" : " with the witnesses " + config.getWitnessesList();
+        String formed = config.getVotersList() + witnesses + " (" + config.getSettings() + ")";
+        String whole = Stream.concat(
+                        Stream.of(formed),
+                        config.getContinuationsList().stream().map(GroupSetup::describe))
+                .collect(Collectors.joining(", "));
+        return ForeignText.line(whole, DESCRIPTION_LENGTH_MAX);
+    }
+
+    static String describe(Continuation continuation) {
+        if (continuation.getOfBackup()) {
+            return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
+                    + " at " + Instant.ofEpochMilli(continuation.getTimeMillis());
+        }
+        return "continued by " + continuation.getReplica() + " alone after entry " + continuation.getLastIndex()
+                + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
+                + Instant.ofEpochMilli(continuation.getTimeMillis());
     }
 }

@@ -21,7 +21,6 @@ import io.consenso.runtime.proto.PeerStorage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,15 +29,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The stored hard state of a replica: the engine's hard state, the configuration of the group, and the storage id of
  * each peer. It is one record, so that it is written in the same batch as log entries. Loop lane only.
  */
 public final class StoredState {
-    private static final int DESCRIPTION_LENGTH_MAX = 4_000;
 
     private final String engineName;
     private final WriteCounts counts;
@@ -121,101 +117,30 @@ public final class StoredState {
         }
     }
 
-    /**
-     * Throws {@link IllegalArgumentException} if this is the storage of a witness and the replica is none. As a full member,
-     * it would confirm commands that it does not have.
-     */
-    public void requireCommands(boolean isWitness) {
-        if (isOfWitness && !isWitness) {
-            throw new IllegalArgumentException("this storage belongs to a witness and lacks the commands of the group; "
-                    + "start the replica with witnesses, or with an empty storage and join");
-        }
+    /** Returns whether this storage contains a backup, and no group was formed on it yet. */
+    boolean isRestored() {
+        return isRestored;
+    }
+
+    /** Returns the peers whose storage ids are stored. */
+    Set<PeerId> storedPeers() {
+        return peers.keySet();
+    }
+
+    void setOfWitness(boolean isWitness) {
         isOfWitness = isWitness;
-    }
-
-    /**
-     * Throws {@link IllegalArgumentException} if this storage contains a backup, and the replica was not started as the
-     * only voter. Other founders would lack the backup and could elect a leader without it.
-     */
-    public void requireRestored(Optional<Membership> ofSnapshot, Optional<Membership> founders) {
-        if (isRestored && ofSnapshot.isEmpty()) {
-            throw new IllegalArgumentException("the backup was not restored completely; restore it again");
-        }
-        if (isRestored && !ofSnapshot.equals(founders)) {
-            throw new IllegalArgumentException(
-                    "this storage contains a backup; start the replica as the only voter, then add the others");
-        }
-    }
-
-    /**
-     * Throws {@link IllegalArgumentException} if this storage has votes but no configuration of the group, and the
-     * replica was started with other voters than the storage names. A directory of format 1 is like this until its
-     * voters have formed the group again. Other voters could form it without some of the committed entries.
-     */
-    public void requireFormerVoters(ReplicaContext context, Optional<Membership> ofSnapshot, Optional<Membership> founders) {
-        if (group.isPresent() || engine.isEmpty()) {
-            return;
-        }
-        Set<PeerId> known = new TreeSet<>(peers.keySet());
-        known.add(context.self());
-        boolean fits = ofSnapshot.isPresent()
-                ? founders.equals(ofSnapshot)
-                : founders.filter(given -> fits(given, known, context.formWithout()))
-                        .isPresent();
-        if (!fits) {
-            throw new IllegalArgumentException("this storage has data of a group with the voters "
-                    + (ofSnapshot.isPresent() ? ofSnapshot.get().voters() : known)
-                    + "; start the replica with the same voters as before, and change the members afterwards"
-                    + (ofSnapshot.isPresent() ? "" : ". If this list is wrong, name the difference in formWithout"));
-        }
-    }
-
-    /**
-     * The known peers lack a voter that was never reached, and include any other process that has sent a frame. The
-     * operator must confirm each difference. Without one known peer, old and new majorities still overlap.
-     */
-    private static boolean fits(Membership given, Set<PeerId> known, Set<PeerId> confirmed) {
-        List<PeerId> added =
-                given.voters().stream().filter(peer -> !known.contains(peer)).toList();
-        List<PeerId> dropped =
-                known.stream().filter(peer -> !given.contains(peer)).toList();
-        return given.witnesses().isEmpty()
-                && confirmed.containsAll(added)
-                && confirmed.containsAll(dropped)
-                && dropped.size() <= 1;
     }
 
     public boolean isOfWitness() {
         return isOfWitness;
     }
 
-    /** Returns text that is safe to show, because the configuration may come from a peer or a backup. */
-    public static String describe(GroupConfig config) {
-        String witnesses = config.getWitnessesCount() == 0 ? "" : " with the witnesses " + config.getWitnessesList();
-        String formed = config.getVotersList() + witnesses + " (" + config.getSettings() + ")";
-        String whole = Stream.concat(
-                        Stream.of(formed),
-                        config.getContinuationsList().stream().map(StoredState::describe))
-                .collect(Collectors.joining(", "));
-        return ForeignText.line(whole, DESCRIPTION_LENGTH_MAX);
-    }
-
     /** Returns a description of each time that the group was restored, or continued with one replica. */
     public List<String> continuations() {
         return group.stream()
                 .flatMap(config -> config.getContinuationsList().stream())
-                .map(continuation -> ForeignText.line(describe(continuation)))
+                .map(continuation -> ForeignText.line(GroupSetup.describe(continuation)))
                 .toList();
-    }
-
-    private static String describe(Continuation continuation) {
-        if (continuation.getOfBackup()) {
-            return "restored on " + continuation.getReplica() + " from a backup of entry " + continuation.getLastIndex()
-                    + " at " + Instant.ofEpochMilli(continuation.getTimeMillis());
-        }
-        return "continued by " + continuation.getReplica() + " alone after entry " + continuation.getLastIndex()
-                + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
-                + Instant.ofEpochMilli(continuation.getTimeMillis());
     }
 
     /** Returns the highest version of the group that this replica has recorded. */

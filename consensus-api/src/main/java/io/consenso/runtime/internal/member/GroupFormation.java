@@ -140,7 +140,7 @@ public final class GroupFormation {
     private void join(GroupConfig group, boolean exists) {
         stored.join(group, exists);
         context.identity().joined(stored.group().orElseThrow());
-        LOG.info("{}: joined the group {}", context.name(), StoredState.describe(group));
+        LOG.info("{}: joined the group {}", context.name(), GroupSetup.describe(group));
     }
 
     private boolean isConfirmed(Membership founders) {
@@ -444,7 +444,7 @@ public final class GroupFormation {
         if (!isMember() && isInvited && introduction.getMember()) {
             if (!setup.fits(introduction.getGroup())) {
                 throw new IllegalStateException("a member has introduced itself with a group of "
-                        + StoredState.describe(introduction.getGroup()) + ", but this replica was started with "
+                        + GroupSetup.describe(introduction.getGroup()) + ", but this replica was started with "
                         + setup.engine().name() + " and other voters or settings; all members must have the same");
             }
             context.identity().learn(introduction.getGroupId());
@@ -500,12 +500,12 @@ public final class GroupFormation {
         Optional<GroupConfig> own = group();
         if (own.map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(introduction.getGroup())))) {
             return "ignores " + from + ", which belongs to another group with the same name: "
-                    + StoredState.describe(introduction.getGroup()) + ". To add the replica that is wrong, start it "
+                    + GroupSetup.describe(introduction.getGroup()) + ". To add the replica that is wrong, start it "
                     + "with an empty storage and join";
         }
-        return "peer " + from + " was started for a group of " + StoredState.describe(introduction.getGroup())
+        return "peer " + from + " was started for a group of " + GroupSetup.describe(introduction.getGroup())
                 + ", this replica for one of "
-                + group().map(StoredState::describe).orElse("unknown members") + "; all members must have the same";
+                + group().map(GroupSetup::describe).orElse("unknown members") + "; all members must have the same";
     }
 
     /** If this replica has an empty storage, says once how it can return to a group that knows another one. */

@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.member;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Introduction;
@@ -51,7 +51,7 @@ public final class MemberAnswers implements Transport.Receiver {
         if (introduction.getMember()) {
             running.add(from);
             if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
-                refusal = Optional.of(from + " belongs to the group " + StoredState.describe(introduction.getGroup())
+                refusal = Optional.of(from + " belongs to the group " + GroupSetup.describe(introduction.getGroup())
                         + ". Start " + self + " with an empty storage and join, and add it there");
             } else if (introduction.getMembershipIndex() > membershipIndex) {
                 refusal = Optional.of(from + " knows newer members of the group, which may be well without " + self

@@ -24,6 +24,7 @@ import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.log.StartChecks;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.member.MembershipRequests;
@@ -37,7 +38,6 @@ import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.Snapshots;
-import io.consenso.runtime.internal.wire.SupportedVersion;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
@@ -88,10 +88,9 @@ public final class RunningReplica implements ServedReplica {
         new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());
         Log stored = context.storage().log(context.group());
         StoredState state = new StoredState(stored.hardState(), context.storage().storageId(), engine);
-        state.group().ifPresent(setup::requireFits);
-        state.requireCommands(isWitness);
+        StartChecks checks = new StartChecks(context, setup, state);
+        checks.requireSettings();
         context.identity().learn(state.groupId());
-        SupportedVersion.require(state.version(), context.version());
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         LogTail tail = new LogTail(
                 stored,
@@ -107,9 +106,7 @@ public final class RunningReplica implements ServedReplica {
         Optional<SnapshotStore.Stored> newest = state.isMember()
                 ? store.latest()
                 : context.storage().snapshots(context.group()).latest();
-        Optional<Membership> ofSnapshot = newest.map(snapshot -> snapshot.meta().membership());
-        state.requireRestored(ofSnapshot, setup.founders());
-        state.requireFormerVoters(context, ofSnapshot, setup.founders());
+        checks.requireVoters(newest.map(snapshot -> snapshot.meta().membership()));
         try {
             newest = restoreUnlessDamaged(store, newest);
             if (newest.isPresent()) {

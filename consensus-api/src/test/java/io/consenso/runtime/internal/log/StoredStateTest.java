@@ -16,10 +16,10 @@ class StoredStateTest {
                 .setSettings("x\nFORGED")
                 .addContinuations(Continuation.newBuilder().setAuthor("y\nFORGED"));
 
-        assertThat(StoredState.describe(config.build()))
+        assertThat(GroupSetup.describe(config.build()))
                 .startsWith("[a\\r] (x\\nFORGED)")
                 .contains("y\\nFORGED");
-        assertThat(StoredState.describe(config.setSettings("x".repeat(100_000)).build()))
+        assertThat(GroupSetup.describe(config.setSettings("x".repeat(100_000)).build()))
                 .hasSizeLessThanOrEqualTo(4_000);
     }
 }
