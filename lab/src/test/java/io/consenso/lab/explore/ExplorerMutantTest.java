@@ -34,7 +34,7 @@ class ExplorerMutantTest {
                     new Mutant(
                             "removed-replica-counts-an-empty-disk",
                             "A removed replica checks the storage of each voter.",
-                            "io/consenso/runtime/StoredState.java",
+                            "io/consenso/runtime/PeerStorages.java",
                             "(isListed || mayLead)",
                             "isListed"),
                     "replace-leader raft outage",

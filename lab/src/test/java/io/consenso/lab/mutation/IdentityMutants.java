@@ -15,7 +15,7 @@ final class IdentityMutants {
                 mutant(
                         "removed-replica-counts-any-storage",
                         "A replica that may count votes checks the storage of each member, also after its removal.",
-                        "StoredState",
+                        "PeerStorages",
                         "(isListed || mayLead)",
                         "isListed",
                         "ReplicaStorageIdTest#aRemovedMemberThatOnceJoinedDoesNotCountTheVoteOfAnEmptyDisk"),
@@ -23,7 +23,7 @@ final class IdentityMutants {
                         "removed-replica-confirms-founders",
                         "A replica that is not in its own log confirms no founder.",
                         "GroupFormation",
-                        "return isRemoved || !stored.isListed();",
+                        "return isRemoved || !stored.peers().isListed();",
                         "return isRemoved;",
                         "ReplicaStorageIdTest#aRemovedReplicaDoesNotHelpEmptyFoundersToFormTheGroupAgain"),
                 mutant(

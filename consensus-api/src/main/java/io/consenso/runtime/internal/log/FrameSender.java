@@ -43,7 +43,7 @@ public final class FrameSender {
         List<Prepared> prepared = new ArrayList<>(messages.size());
         for (Ready.Send<M> send : messages) {
             M message = send.message();
-            long addressee = stored.engineAddressOf(send.to());
+            long addressee = stored.peers().engineAddressOf(send.to());
             Envelope.Disks disks =
                     new Envelope.Disks(writeCount, stored.counts().seen(send.to(), addressee), space);
             Bytes prefix = Envelope.prefix(
@@ -60,11 +60,11 @@ public final class FrameSender {
     public <M> Ready<M> acrossChange(Ready<M> ready, Runnable change) {
         Map<PeerId, Long> before = new HashMap<>();
         Stream.concat(ready.sendNow().stream(), ready.sendAfterPersist().stream())
-                .forEach(send -> before.put(send.to(), stored.engineAddressOf(send.to())));
+                .forEach(send -> before.put(send.to(), stored.peers().engineAddressOf(send.to())));
         change.run();
         Predicate<Ready.Send<M>> isForSameStorage = send -> {
             long former = before.getOrDefault(send.to(), Envelope.ANY_STORAGE);
-            return former == Envelope.ANY_STORAGE || former == stored.engineAddressOf(send.to());
+            return former == Envelope.ANY_STORAGE || former == stored.peers().engineAddressOf(send.to());
         };
         return new Ready<>(
                 ready.batch(),
@@ -77,7 +77,7 @@ public final class FrameSender {
 
     /** Loop lane. */
     public Prepared prepare(PeerId to, Envelope.Kind kind, Supplier<Frame> content) {
-        return new Prepared(to, prefix(kind, stored.addressOf(to)), content);
+        return new Prepared(to, prefix(kind, stored.peers().addressOf(to)), content);
     }
 
     /** Any lane. */
@@ -94,7 +94,7 @@ public final class FrameSender {
 
     /** Sends a frame to the peer with its known storage id. Loop lane. */
     public void send(PeerId to, Envelope.Kind kind, Frame content) {
-        send(to, prefix(kind, stored.addressOf(to)), content);
+        send(to, prefix(kind, stored.peers().addressOf(to)), content);
     }
 
     /** Any lane. */

@@ -61,7 +61,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
         if (state.isMember() || state.engine().isEmpty()) {
             return;
         }
-        Set<PeerId> known = new TreeSet<>(state.storedPeers());
+        Set<PeerId> known = new TreeSet<>(state.peers().storedPeers());
         known.add(context.self());
         boolean fits = ofSnapshot.isPresent()
                 ? setup.founders().equals(ofSnapshot)

@@ -10,24 +10,17 @@ import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
-import io.consenso.runtime.proto.PeerStorage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -38,26 +31,17 @@ public final class StoredState {
 
     private final String engineName;
     private final WriteCounts counts;
+    private final PeerStorages peers;
     private final boolean isRestored;
     private Optional<Continuation> restore = Optional.empty();
     private long groupId;
     private long storageId;
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
-    private final Map<PeerId, PeerStorage> peers = new TreeMap<>();
     private final Set<Long> replaced = new TreeSet<>();
-
-    /** The storage ids of processes that are not members according to this log. Not stored. */
-    private final Map<PeerId, Long> met = new HashMap<>();
-
-    /** The storage ids with which the engine exchanges messages of removed members. Not stored. */
-    private final Map<PeerId, Long> removed = new HashMap<>();
 
     private boolean isOfWitness;
     private boolean hasJoined;
-    private Optional<Membership> membership = Optional.empty();
-    private volatile boolean isListed;
-    private boolean mayLead;
     private Version version;
     private boolean changed;
 
@@ -78,9 +62,7 @@ public final class StoredState {
                     : RuntimeState.getDefaultInstance();
             engine =
                     state.hasEngine() ? Optional.of(Bytes.wrap(state.getEngine().toByteArray())) : Optional.empty();
-            for (PeerStorage peer : state.getPeersList()) {
-                peers.put(peerOf(peer), peer);
-            }
+            peers = new PeerStorages(state.getPeersList());
             replaced.addAll(state.getReplacedStorageIdsList());
             this.storageId = state.getStorageId() == 0 ? storageId : state.getStorageId();
             requireSameEngine(state.getEngineName());
@@ -102,14 +84,6 @@ public final class StoredState {
                 RuntimeState.newBuilder().setStorageId(storageId).build().toByteArray());
     }
 
-    private static PeerId peerOf(PeerStorage stored) throws IOException {
-        try {
-            return PeerId.of(stored.getPeer());
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the group's hard state contains an invalid peer id; the storage is damaged", e);
-        }
-    }
-
     private void requireSameEngine(String writer) {
         if (!writer.isEmpty() && !writer.equals(engineName)) {
             throw new IllegalArgumentException("the log was written by the engine " + writer + " and cannot be read by "
@@ -120,11 +94,6 @@ public final class StoredState {
     /** Returns whether this storage contains a backup, and no group was formed on it yet. */
     boolean isRestored() {
         return isRestored;
-    }
-
-    /** Returns the peers whose storage ids are stored. */
-    Set<PeerId> storedPeers() {
-        return peers.keySet();
     }
 
     void setOfWitness(boolean isWitness) {
@@ -218,8 +187,7 @@ public final class StoredState {
         hasJoined = exists;
         // If this replica has lost the storage of a founder, it is not that founder any more.
         if (exists) {
-            isListed = false;
-            mayLead = false;
+            peers.awaitAddition();
         }
         changed = true;
     }
@@ -229,15 +197,14 @@ public final class StoredState {
         return group;
     }
 
-    /**
-     * Sets the members according to the log. The log says which storage each member has. It does not say so for the
-     * founding members before the first change, so their ids are learned when the group is formed.
-     */
+    /** Returns the storages of the peers. They are stored with this state. */
+    public PeerStorages peers() {
+        return peers;
+    }
+
+    /** Sets the members according to the log. */
     public void follow(PeerId self, Membership members) {
-        membership.ifPresent(before ->
-                before.members().keySet().forEach(peer -> storageOf(peer).ifPresent(id -> removed.put(peer, id))));
-        removed.keySet().removeAll(members.members().keySet());
-        if (membership.isPresent()) {
+        if (peers.knowsMembers()) {
             counts.retain(members);
             // A replica whose snapshot is lost must still know that it has peers.
             for (PeerId peer : members.members().keySet()) {
@@ -246,13 +213,7 @@ public final class StoredState {
                 changed |= !isFounder && !peer.equals(self) && counts.expect(peer);
             }
         }
-        membership = Optional.of(members);
-        isListed = members.contains(self) && isSelf(members.member(self));
-    }
-
-    /** Sets the role in the protocol. A removed replica may still campaign or lead. */
-    public void follow(Role role) {
-        mayLead = role != Role.LEARNER && role != Role.WITNESS;
+        peers.follow(members, members.contains(self) && isSelf(members.member(self)));
     }
 
     /**
@@ -262,103 +223,6 @@ public final class StoredState {
     public boolean isSelf(Member member) {
         long inLog = member.storageId();
         return inLog == 0 ? !hasJoined : inLog == storageId || replaced.contains(inLog);
-    }
-
-    /** Returns the known storage id of the peer. */
-    public OptionalLong storageOf(PeerId peer) {
-        if (!isListed(peer)) {
-            Long seen = met.get(peer);
-            return seen == null ? OptionalLong.empty() : OptionalLong.of(seen);
-        }
-        PeerStorage known = peers.get(peer);
-        long inLog = membership.map(members -> members.member(peer).storageId()).orElse(0L);
-        if (inLog != 0 && (known == null || !known.getLostStorageIdsList().contains(inLog))) {
-            return OptionalLong.of(inLog);
-        }
-        return known == null ? OptionalLong.empty() : OptionalLong.of(known.getStorageId());
-    }
-
-    /**
-     * Returns whether the log says which storage of the peer counts. It always does for a replica that may count votes.
-     * Only a replica that waits to be added must accept any storage, because its leader may be newer than its log.
-     */
-    public boolean isListed(PeerId peer) {
-        return (isListed || mayLead)
-                && membership.isPresent()
-                && membership.get().contains(peer);
-    }
-
-    /** Returns the members according to the log, and the other given processes. */
-    public Set<PeerId> peersWith(Set<PeerId> others) {
-        Set<PeerId> all = new TreeSet<>(others);
-        membership.ifPresent(members -> all.addAll(members.members().keySet()));
-        return all;
-    }
-
-    /** Returns the index of the log entry that set the members; 0 for the founding ones. */
-    public long membershipIndex() {
-        return membership.map(Membership::index).orElse(0L);
-    }
-
-    /**
-     * Returns whether the log contains this replica. False until a new member has received enough of it. Any thread.
-     */
-    public boolean isListed() {
-        return isListed;
-    }
-
-    /** Forgets the storage of a process that is not a member, because it may have a new one. */
-    public void forget(PeerId peer) {
-        met.remove(peer);
-    }
-
-    /** Returns the known storage id of the peer, or {@link Envelope#ANY_STORAGE} if there is none. */
-    public long addressOf(PeerId peer) {
-        return storageOf(peer).orElse(Envelope.ANY_STORAGE);
-    }
-
-    /**
-     * Returns which storage of the peer may receive messages of the engine. The engine still sends messages to removed
-     * members for some time. They are not for a new storage, which may already wait to be added under the same name.
-     */
-    long engineAddressOf(PeerId peer) {
-        Long left = removed.get(peer);
-        return left == null ? addressOf(peer) : left;
-    }
-
-    /**
-     * Adds the storage id of a member, unless one is known already. Stored with the next write. For other processes, the
-     * newest id counts.
-     */
-    public void learn(PeerId peer, long storageId) {
-        if (!isListed(peer)) {
-            met.put(peer, storageId);
-        } else if (storageOf(peer).isEmpty()) {
-            put(PeerStorage.newBuilder().setPeer(peer.value()).setStorageId(storageId));
-        }
-    }
-
-    /**
-     * Records which storage of a removed member has sent a message of the engine. The member may have returned with a new
-     * storage, and may even lead, before this log says so. Then that storage must receive the answers.
-     */
-    public void heardRemoved(PeerId peer, long storageId) {
-        removed.replace(peer, storageId);
-    }
-
-    /**
-     * Replaces the lost storage of a peer. Returns false if {@code lostId} is not the known storage id, or if the new
-     * storage is itself known to be lost. Stored with the next write.
-     */
-    public boolean replace(PeerId peer, long lostId, long storageId) {
-        PeerStorage known = peers.getOrDefault(
-                peer, PeerStorage.newBuilder().setPeer(peer.value()).build());
-        if (!storageOf(peer).equals(OptionalLong.of(lostId))
-                || known.getLostStorageIdsList().contains(storageId)) {
-            return false;
-        }
-        put(known.toBuilder().addLostStorageIds(lostId).setStorageId(storageId));
-        return true;
     }
 
     /**
@@ -372,11 +236,6 @@ public final class StoredState {
     /** Returns whether the operator has confirmed that this storage replaces the lost one. */
     public boolean hasReplaced(long lostId) {
         return replaced.contains(lostId);
-    }
-
-    private void put(PeerStorage.Builder peer) {
-        peers.put(PeerId.of(peer.getPeer()), peer.build());
-        changed = true;
     }
 
     /**
@@ -413,6 +272,7 @@ public final class StoredState {
 
     /** Returns the engine's batch with the encoded hard state, including all changes since the last call. */
     Log.Batch toStored(Log.Batch batch) {
+        changed |= peers.isChanged();
         if (batch.hardState().isEmpty() && !changed) {
             return batch;
         }
@@ -432,7 +292,7 @@ public final class StoredState {
     private ByteString encodeCachedFields() {
         RuntimeState.Builder state = RuntimeState.newBuilder();
         state.setEngineName(engineName);
-        state.addAllPeers(peers.values());
+        peers.writeTo(state);
         state.addAllReplacedStorageIds(replaced);
         counts.writeTo(state);
         state.setJoined(hasJoined);

@@ -292,7 +292,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Returns whether this replica is a member, as far as it knows. Any thread. */
     public boolean isMember() {
         Membership members = progress.membership();
-        return founders.isPresent() && log.stored().isListed() && !formation.isRemovedAfter(members);
+        return founders.isPresent() && log.stored().peers().isListed() && !formation.isRemovedAfter(members);
     }
 
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
@@ -658,7 +658,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         Ready<M> ready = progress.membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
-        log.stored().follow(ready.progress().role());
+        log.stored().peers().follow(ready.progress().role());
         log.stored().raise(apply.version());
         log.stored().identify(context.identity().groupId());
         Log.Batch change = log.append(ready);
@@ -877,7 +877,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());
                 space.heard(from, envelope.disks().space());
                 clock.reported(from, envelope.slowdown(), now);
-                log.stored().heardRemoved(from, envelope.storageId());
+                log.stored().peers().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }
             case FORWARD -> {

@@ -172,7 +172,7 @@ public final class GroupFormation {
      */
     public void follow(Membership members) {
         stored.follow(context.self(), members);
-        if (stored.isListed() && members.isWitness(context.self()) != setup.isWitness()) {
+        if (stored.peers().isListed() && members.isWitness(context.self()) != setup.isWitness()) {
             throw new IllegalStateException(
                     setup.isWitness()
                             ? context.self() + " was started as a witness, but the group has added it as a full member"
@@ -188,7 +188,7 @@ public final class GroupFormation {
      * is known. If the process is a member now, only {@link #answerOf} returns it.
      */
     void invite(PeerId peer) {
-        stored.forget(peer);
+        stored.peers().forget(peer);
         invited.put(peer, Envelope.ANY_STORAGE);
         invitation = context.host().random().nextLong() | 1;
         introduceAgain();
@@ -253,7 +253,7 @@ public final class GroupFormation {
         List<PeerId> missing = new ArrayList<>();
         Set<PeerId> others = new TreeSet<>(invited.keySet());
         others.addAll(unlisted);
-        for (PeerId peer : isMember() ? stored.peersWith(others) : founders()) {
+        for (PeerId peer : isMember() ? stored.peers().peersWith(others) : founders()) {
             if (!peer.equals(context.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
                 missing.add(peer);
             }
@@ -265,7 +265,7 @@ public final class GroupFormation {
         if (!isMember()) {
             return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
         }
-        return (invited.containsKey(peer) ? answerOf(peer) : stored.storageOf(peer)).isPresent();
+        return (invited.containsKey(peer) ? answerOf(peer) : stored.peers().storageOf(peer)).isPresent();
     }
 
     private Set<PeerId> founders() {
@@ -304,7 +304,7 @@ public final class GroupFormation {
     private Frame introduction(long replacedStorageId, long number) {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(isMember())
-                .setMembershipIndex(stored.membershipIndex())
+                .setMembershipIndex(stored.peers().membershipIndex())
                 .setGroupId(context.identity().groupId())
                 .setReplacedStorageId(replacedStorageId)
                 .setInvitation(number)
@@ -347,7 +347,7 @@ public final class GroupFormation {
             logLostStorage();
             return false;
         }
-        boolean isKnown = stored.storageOf(from).isPresent();
+        boolean isKnown = stored.peers().storageOf(from).isPresent();
         if (!isKnown && isMember()) {
             // The peer may lead the group although this replica has missed the entry that added it.
             if (unlisted.add(from)) {
@@ -372,8 +372,8 @@ public final class GroupFormation {
     }
 
     private boolean isOther(PeerId from, long storageId) {
-        OptionalLong known = stored.storageOf(from);
-        return stored.isListed(from) && known.isPresent() && known.getAsLong() != storageId;
+        OptionalLong known = stored.peers().storageOf(from);
+        return stored.peers().isListed(from) && known.isPresent() && known.getAsLong() != storageId;
     }
 
     /** Returns whether the peer uses another storage than before. Tells it which one is known. */
@@ -384,8 +384,8 @@ public final class GroupFormation {
         invited.replace(from, seen);
         StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
                 .setSeenStorageId(seen)
-                .setKnownStorageId(stored.addressOf(from))
-                .setMembershipIndex(stored.membershipIndex());
+                .setKnownStorageId(stored.peers().addressOf(from))
+                .setMembershipIndex(stored.peers().membershipIndex());
         context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
         frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
@@ -410,7 +410,7 @@ public final class GroupFormation {
         if (isSameGroup(from, introduction)) {
             // A late introduction can come from a lost storage of the new member. Only its answer counts.
             if (!invited.containsKey(from)) {
-                stored.learn(from, storageId);
+                stored.peers().learn(from, storageId);
             }
             addresses.onIntroduction(from, introduction.getAddressesMap());
             toConfirm.put(from, introduction.getInvitation());
@@ -428,11 +428,11 @@ public final class GroupFormation {
         if (!isMember() || introduction.getMember() || !introduction.hasGroup()) {
             return false;
         }
-        boolean isRemoved = stored.isListed() && stored.membershipIndex() > 0 && !stored.isListed(from);
+        boolean isRemoved = stored.peers().isListed() && stored.peers().membershipIndex() > 0 && !stored.peers().isListed(from);
         if (isRemoved && mismatched.add(from)) {
             LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
         }
-        return isRemoved || !stored.isListed();
+        return isRemoved || !stored.peers().isListed();
     }
 
     /**
@@ -462,13 +462,13 @@ public final class GroupFormation {
         if (isLate || !isSameGroup(from, introduction)) {
             return;
         }
-        stored.learn(from, storageId);
+        stored.peers().learn(from, storageId);
         addresses.onIntroduction(from, introduction.getAddressesMap());
         invited.replace(from, storageId);
         confirmed.add(from);
         if (introduction.getMember() && !isOther(from, storageId)) {
             confirmedByMembers.add(from);
-            if (setup.isWitness() && isMember() && stored.isListed(from)) {
+            if (setup.isWitness() && isMember() && stored.peers().isListed(from)) {
                 context.identity().learn(introduction.getGroupId());
             }
         }
@@ -533,7 +533,7 @@ public final class GroupFormation {
      * if this replica does not know it after a restart. Otherwise the new storage could not have been added.
      */
     public void onStorageMismatch(PeerId from, StorageMismatch mismatch) {
-        if (mismatch.getSeenStorageId() != stored.storageId() || !stored.isListed()) {
+        if (mismatch.getSeenStorageId() != stored.storageId() || !stored.peers().isListed()) {
             return;
         }
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
@@ -550,7 +550,7 @@ public final class GroupFormation {
             return;
         }
         long lostId = mismatch.getKnownStorageId();
-        if (mismatch.getMembershipIndex() < stored.membershipIndex()) {
+        if (mismatch.getMembershipIndex() < stored.peers().membershipIndex()) {
             toReplace.put(from, lostId);
             return;
         }
@@ -582,10 +582,10 @@ public final class GroupFormation {
             frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
             return;
         }
-        if (stored.addressOf(from) != storageId) {
+        if (stored.peers().addressOf(from) != storageId) {
             // Sends the engine's messages to the old storage first, while its id is still known.
             beforeReplaced.run();
-            if (!stored.replace(from, introduction.getReplacedStorageId(), storageId)) {
+            if (!stored.peers().replace(from, introduction.getReplacedStorageId(), storageId)) {
                 return;
             }
             LOG.warn(
@@ -609,7 +609,7 @@ public final class GroupFormation {
     }
 
     public void onRemoved(PeerId from, long membershipIndex) {
-        if (membershipIndex > Math.max(removedAt, stored.membershipIndex())) {
+        if (membershipIndex > Math.max(removedAt, stored.peers().membershipIndex())) {
             removedAt = membershipIndex;
             LOG.info(
                     "{}: was removed from the group, according to {}; this replica can be stopped", context.name(), from);

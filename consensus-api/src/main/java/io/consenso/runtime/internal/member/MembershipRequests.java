@@ -198,7 +198,7 @@ public final class MembershipRequests {
     private void invite(Request request, Progress progress) {
         request.refusal = request.returning
                 .filter(peer ->
-                        peer.equals(context.self()) || stored.storageOf(peer).isEmpty())
+                        peer.equals(context.self()) || stored.peers().storageOf(peer).isEmpty())
                 .map(peer -> "the group knows no lost storage of " + peer);
         if (request.refusal.isPresent()) {
             return;
@@ -234,14 +234,14 @@ public final class MembershipRequests {
     private void inviteAgainIfForgotten(Request request, Progress progress) {
         if (!request.isSubmitted && request.refusal.isEmpty()) {
             versions.silent(added(request, progress)).stream()
-                    .filter(peer -> stored.storageOf(peer).isPresent())
+                    .filter(peer -> stored.peers().storageOf(peer).isPresent())
                     .forEach(formation::invite);
         }
     }
 
     /** Returns why the storage of a member that has answered cannot be replaced; empty if it can. */
     private Optional<String> returnRefusal(PeerId peer) {
-        return stored.storageOf(peer).equals(formation.answerOf(peer))
+        return stored.peers().storageOf(peer).equals(formation.answerOf(peer))
                 ? Optional.of(peer + " still uses the storage that the group knows")
                 : Optional.empty();
     }
@@ -275,7 +275,7 @@ public final class MembershipRequests {
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
         unknown.removeIf(
-                peer -> peer.equals(context.self()) || stored.storageOf(peer).isPresent());
+                peer -> peer.equals(context.self()) || stored.peers().storageOf(peer).isPresent());
         request.returning.filter(peer -> formation.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
@@ -283,7 +283,7 @@ public final class MembershipRequests {
     private Membership withStorageIds(Membership requested) {
         return with(requested, (peer, member) -> {
             OptionalLong known =
-                    peer.equals(context.self()) ? OptionalLong.of(stored.storageId()) : stored.storageOf(peer);
+                    peer.equals(context.self()) ? OptionalLong.of(stored.storageId()) : stored.peers().storageOf(peer);
             return new Member(member.number(), known.orElse(member.storageId()), member.address(), member.isWitness());
         });
     }
