@@ -292,7 +292,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Returns whether this replica is a member, as far as it knows. Any thread. */
     public boolean isMember() {
         Membership members = progress.membership();
-        return founders.isPresent() && log.stored().peers().isListed() && !formation.isRemovedAfter(members);
+        return founders.isPresent() && log.stored().peers().isListed() && !formation.removals().isRemovedAfter(members);
     }
 
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
@@ -909,8 +909,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), maySleep, now);
             }
             case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
-            case WAKE -> formation.tellIfRemoved(from, progress);
-            case REMOVED -> formation.onRemoved(from, logEnd(content).getIndex());
+            case WAKE -> formation.removals().tellIfRemoved(from, progress);
+            case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }
     }
 

@@ -5,9 +5,9 @@ package io.consenso.runtime.internal.member;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -15,7 +15,6 @@ import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
-import io.consenso.runtime.proto.LogEnd;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Frame;
 import java.time.Duration;
@@ -56,6 +55,8 @@ public final class GroupFormation {
 
     private final ReplicaContext context;
     private final StoredState stored;
+    private final PeerStorages peers;
+    private final RemovalNotices removals;
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
@@ -97,9 +98,6 @@ public final class GroupFormation {
     private long retryDelayNanos;
     private volatile boolean isComplete;
 
-    /** The index of committed members that do not contain this replica, according to a peer. */
-    private volatile long removedAt;
-
     /**
      * Starts to form the group, unless the storage already belongs to a member.
      *
@@ -116,6 +114,8 @@ public final class GroupFormation {
             Consumer<PeerId> onReplaced) {
         this.context = context;
         this.stored = stored;
+        peers = stored.peers();
+        removals = new RemovalNotices(context, peers, frames);
         this.frames = frames;
         this.setup = setup;
         this.beforeReplaced = beforeReplaced;
@@ -172,7 +172,7 @@ public final class GroupFormation {
      */
     public void follow(Membership members) {
         stored.follow(context.self(), members);
-        if (stored.peers().isListed() && members.isWitness(context.self()) != setup.isWitness()) {
+        if (peers.isListed() && members.isWitness(context.self()) != setup.isWitness()) {
             throw new IllegalStateException(
                     setup.isWitness()
                             ? context.self() + " was started as a witness, but the group has added it as a full member"
@@ -188,7 +188,7 @@ public final class GroupFormation {
      * is known. If the process is a member now, only {@link #answerOf} returns it.
      */
     void invite(PeerId peer) {
-        stored.peers().forget(peer);
+        peers.forget(peer);
         invited.put(peer, Envelope.ANY_STORAGE);
         invitation = context.host().random().nextLong() | 1;
         introduceAgain();
@@ -253,7 +253,7 @@ public final class GroupFormation {
         List<PeerId> missing = new ArrayList<>();
         Set<PeerId> others = new TreeSet<>(invited.keySet());
         others.addAll(unlisted);
-        for (PeerId peer : isMember() ? stored.peers().peersWith(others) : founders()) {
+        for (PeerId peer : isMember() ? peers.peersWith(others) : founders()) {
             if (!peer.equals(context.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
                 missing.add(peer);
             }
@@ -265,7 +265,7 @@ public final class GroupFormation {
         if (!isMember()) {
             return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
         }
-        return (invited.containsKey(peer) ? answerOf(peer) : stored.peers().storageOf(peer)).isPresent();
+        return (invited.containsKey(peer) ? answerOf(peer) : peers.storageOf(peer)).isPresent();
     }
 
     private Set<PeerId> founders() {
@@ -304,7 +304,7 @@ public final class GroupFormation {
     private Frame introduction(long replacedStorageId, long number) {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(isMember())
-                .setMembershipIndex(stored.peers().membershipIndex())
+                .setMembershipIndex(peers.membershipIndex())
                 .setGroupId(context.identity().groupId())
                 .setReplacedStorageId(replacedStorageId)
                 .setInvitation(number)
@@ -347,7 +347,7 @@ public final class GroupFormation {
             logLostStorage();
             return false;
         }
-        boolean isKnown = stored.peers().storageOf(from).isPresent();
+        boolean isKnown = peers.storageOf(from).isPresent();
         if (!isKnown && isMember()) {
             // The peer may lead the group although this replica has missed the entry that added it.
             if (unlisted.add(from)) {
@@ -372,8 +372,8 @@ public final class GroupFormation {
     }
 
     private boolean isOther(PeerId from, long storageId) {
-        OptionalLong known = stored.peers().storageOf(from);
-        return stored.peers().isListed(from) && known.isPresent() && known.getAsLong() != storageId;
+        OptionalLong known = peers.storageOf(from);
+        return peers.isListed(from) && known.isPresent() && known.getAsLong() != storageId;
     }
 
     /** Returns whether the peer uses another storage than before. Tells it which one is known. */
@@ -384,8 +384,8 @@ public final class GroupFormation {
         invited.replace(from, seen);
         StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
                 .setSeenStorageId(seen)
-                .setKnownStorageId(stored.peers().addressOf(from))
-                .setMembershipIndex(stored.peers().membershipIndex());
+                .setKnownStorageId(peers.addressOf(from))
+                .setMembershipIndex(peers.membershipIndex());
         context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
         frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
@@ -410,7 +410,7 @@ public final class GroupFormation {
         if (isSameGroup(from, introduction)) {
             // A late introduction can come from a lost storage of the new member. Only its answer counts.
             if (!invited.containsKey(from)) {
-                stored.peers().learn(from, storageId);
+                peers.learn(from, storageId);
             }
             addresses.onIntroduction(from, introduction.getAddressesMap());
             toConfirm.put(from, introduction.getInvitation());
@@ -428,11 +428,11 @@ public final class GroupFormation {
         if (!isMember() || introduction.getMember() || !introduction.hasGroup()) {
             return false;
         }
-        boolean isRemoved = stored.peers().isListed() && stored.peers().membershipIndex() > 0 && !stored.peers().isListed(from);
+        boolean isRemoved = peers.isListed() && peers.membershipIndex() > 0 && !peers.isListed(from);
         if (isRemoved && mismatched.add(from)) {
             LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
         }
-        return isRemoved || !stored.peers().isListed();
+        return isRemoved || !peers.isListed();
     }
 
     /**
@@ -462,13 +462,13 @@ public final class GroupFormation {
         if (isLate || !isSameGroup(from, introduction)) {
             return;
         }
-        stored.peers().learn(from, storageId);
+        peers.learn(from, storageId);
         addresses.onIntroduction(from, introduction.getAddressesMap());
         invited.replace(from, storageId);
         confirmed.add(from);
         if (introduction.getMember() && !isOther(from, storageId)) {
             confirmedByMembers.add(from);
-            if (setup.isWitness() && isMember() && stored.peers().isListed(from)) {
+            if (setup.isWitness() && isMember() && peers.isListed(from)) {
                 context.identity().learn(introduction.getGroupId());
             }
         }
@@ -533,7 +533,7 @@ public final class GroupFormation {
      * if this replica does not know it after a restart. Otherwise the new storage could not have been added.
      */
     public void onStorageMismatch(PeerId from, StorageMismatch mismatch) {
-        if (mismatch.getSeenStorageId() != stored.storageId() || !stored.peers().isListed()) {
+        if (mismatch.getSeenStorageId() != stored.storageId() || !peers.isListed()) {
             return;
         }
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
@@ -550,7 +550,7 @@ public final class GroupFormation {
             return;
         }
         long lostId = mismatch.getKnownStorageId();
-        if (mismatch.getMembershipIndex() < stored.peers().membershipIndex()) {
+        if (mismatch.getMembershipIndex() < peers.membershipIndex()) {
             toReplace.put(from, lostId);
             return;
         }
@@ -582,10 +582,10 @@ public final class GroupFormation {
             frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
             return;
         }
-        if (stored.peers().addressOf(from) != storageId) {
+        if (peers.addressOf(from) != storageId) {
             // Sends the engine's messages to the old storage first, while its id is still known.
             beforeReplaced.run();
-            if (!stored.peers().replace(from, introduction.getReplacedStorageId(), storageId)) {
+            if (!peers.replace(from, introduction.getReplacedStorageId(), storageId)) {
                 return;
             }
             LOG.warn(
@@ -599,25 +599,7 @@ public final class GroupFormation {
         toConfirm.put(from, 0L);
     }
 
-    /** Tells a learner or a witness that it has missed its removal. A voter learns it from the engine. */
-    public void tellIfRemoved(PeerId peer, Progress progress) {
-        Membership members = progress.membership();
-        if (!members.contains(peer) && members.index() <= progress.commitIndex()) {
-            LogEnd end = LogEnd.newBuilder().setIndex(members.index()).build();
-            frames.send(peer, Envelope.Kind.REMOVED, Frame.of(Headers.encode(end)));
-        }
-    }
-
-    public void onRemoved(PeerId from, long membershipIndex) {
-        if (membershipIndex > Math.max(removedAt, stored.peers().membershipIndex())) {
-            removedAt = membershipIndex;
-            LOG.info(
-                    "{}: was removed from the group, according to {}; this replica can be stopped", context.name(), from);
-        }
-    }
-
-    /** Returns whether newer members than these are known not to contain this replica. Any thread. */
-    public boolean isRemovedAfter(Membership members) {
-        return removedAt > members.index();
+    public RemovalNotices removals() {
+        return removals;
     }
 }
