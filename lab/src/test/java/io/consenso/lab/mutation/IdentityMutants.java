@@ -57,7 +57,7 @@ final class IdentityMutants {
                 mutant(
                         "data-of-another-group-added",
                         "A replica with the id of another group does not become a member.",
-                        "GroupFormation",
+                        "Introductions",
                         "isSame &= own == 0 ||",
                         "isSame &= true ||",
                         "GroupIdentityTest#aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded"));

@@ -703,7 +703,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         long count = log.writeCount();
         List<FrameSender.Prepared> promises = new ArrayList<>(
                 frames.prepare(ready.sendAfterPersist(), codec, count, space.flags(), clock.slowdown()));
-        promises.addAll(formation.takeConfirmations());
+        promises.addAll(formation.introductions().takeReplies());
         if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
             frames.send(promises);
             return;

@@ -21,10 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -60,6 +58,7 @@ public final class GroupFormation {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
+    private final Introductions introductions;
     private final GroupIdInquiry inquiry;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
@@ -83,14 +82,6 @@ public final class GroupFormation {
 
     /** Processes that have sent messages to this member although its log does not contain them. */
     private final Set<PeerId> unlisted = new TreeSet<>();
-
-    private final Set<PeerId> mismatched = new HashSet<>();
-
-    /** The peers whose introductions must be answered, with the numbers of their introductions. */
-    private final Map<PeerId, Long> toConfirm = new LinkedHashMap<>();
-
-    /** The peers that know a lost storage of this replica, with the id of that storage. They must learn the new one. */
-    private final Map<PeerId, Long> toReplace = new LinkedHashMap<>();
 
     private Set<PeerId> missingLogged = Set.of();
     private boolean isLossLogged;
@@ -121,6 +112,7 @@ public final class GroupFormation {
         this.beforeReplaced = beforeReplaced;
         this.onReplaced = onReplaced;
         addresses = new MemberAddresses(context);
+        introductions = new Introductions(context, setup, stored, frames, addresses);
         inquiry = new GroupIdInquiry(context);
         stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
@@ -287,56 +279,13 @@ public final class GroupFormation {
 
     private void sendHello(PeerId peer) {
         if (invited.containsKey(peer)) {
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction(0, invitation));
+            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own(0, invitation));
         } else if (isMember()) {
-            frames.send(peer, Envelope.Kind.HELLO, introduction());
+            frames.send(peer, Envelope.Kind.HELLO, introductions.own());
         } else {
             // The storage of the peer that this replica knows may be lost.
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introduction());
+            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own());
         }
-    }
-
-    /** Returns the introduction of this replica. */
-    private Frame introduction() {
-        return introduction(0, 0);
-    }
-
-    private Frame introduction(long replacedStorageId, long number) {
-        Introduction.Builder introduction = Introduction.newBuilder()
-                .setMember(isMember())
-                .setMembershipIndex(peers.membershipIndex())
-                .setGroupId(context.identity().groupId())
-                .setReplacedStorageId(replacedStorageId)
-                .setInvitation(number)
-                .putAllAddresses(addresses.toSend());
-        group().ifPresent(introduction::setGroup);
-        return Frame.of(Headers.encode(introduction.build()));
-    }
-
-    private Optional<GroupConfig> group() {
-        return isMember() ? stored.group() : setup.config();
-    }
-
-    /**
-     * Returns the confirmations to send after the next write. It stores the confirmed storage ids, and the log entry that
-     * added the storage of this replica.
-     */
-    public List<FrameSender.Prepared> takeConfirmations() {
-        if (toConfirm.isEmpty() && toReplace.isEmpty()) {
-            return List.of();
-        }
-        List<FrameSender.Prepared> taken = new ArrayList<>();
-        toConfirm.forEach((peer, number) -> {
-            Frame confirmation = introduction(0, number);
-            taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, () -> confirmation));
-        });
-        toConfirm.clear();
-        toReplace.forEach((peer, lostId) -> {
-            Frame replacement = introduction(lostId, 0);
-            taken.add(frames.prepare(peer, Envelope.Kind.STORAGE_REPLACED, () -> replacement));
-        });
-        toReplace.clear();
-        return taken;
     }
 
     /** Returns whether a frame may be processed. Sends a reply if the peer uses another storage than before. */
@@ -407,16 +356,16 @@ public final class GroupFormation {
         if (refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
             return;
         }
-        if (isSameGroup(from, introduction)) {
+        if (introductions.isSameGroup(from, introduction)) {
             // A late introduction can come from a lost storage of the new member. Only its answer counts.
             if (!invited.containsKey(from)) {
                 peers.learn(from, storageId);
             }
             addresses.onIntroduction(from, introduction.getAddressesMap());
-            toConfirm.put(from, introduction.getInvitation());
+            introductions.confirm(from, introduction.getInvitation());
             sendHelloOnce(from);
         } else {
-            frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
+            introductions.refuse(from, storageId);
         }
     }
 
@@ -429,7 +378,7 @@ public final class GroupFormation {
             return false;
         }
         boolean isRemoved = peers.isListed() && peers.membershipIndex() > 0 && !peers.isListed(from);
-        if (isRemoved && mismatched.add(from)) {
+        if (isRemoved && introductions.isNewMismatch(from)) {
             LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
         }
         return isRemoved || !peers.isListed();
@@ -459,7 +408,7 @@ public final class GroupFormation {
     public void onConfirmed(PeerId from, long storageId, Introduction introduction) {
         joinGroupOf(introduction);
         boolean isLate = invited.containsKey(from) && introduction.getInvitation() != invitation;
-        if (isLate || !isSameGroup(from, introduction)) {
+        if (isLate || !introductions.isSameGroup(from, introduction)) {
             return;
         }
         peers.learn(from, storageId);
@@ -480,32 +429,9 @@ public final class GroupFormation {
      * then the configuration of this replica is wrong.
      */
     public void onConfigMismatch(PeerId from, Introduction introduction) {
-        if (!isSameGroup(from, introduction) && introduction.getMember() && !isMember()) {
-            throw new IllegalStateException(mismatch(from, introduction));
+        if (!introductions.isSameGroup(from, introduction) && introduction.getMember() && !isMember()) {
+            throw new IllegalStateException(introductions.mismatch(from, introduction));
         }
-    }
-
-    /** Returns whether the peer belongs to the same group, or wants to join it. */
-    private boolean isSameGroup(PeerId from, Introduction introduction) {
-        boolean isSame = introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : isMember();
-        long own = context.identity().groupId();
-        isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
-        if (!isSame && group().isPresent() && introduction.hasGroup() && mismatched.add(from)) {
-            LOG.warn("{}: {}", context.name(), mismatch(from, introduction));
-        }
-        return isSame;
-    }
-
-    private String mismatch(PeerId from, Introduction introduction) {
-        Optional<GroupConfig> own = group();
-        if (own.map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(introduction.getGroup())))) {
-            return "ignores " + from + ", which belongs to another group with the same name: "
-                    + GroupSetup.describe(introduction.getGroup()) + ". To add the replica that is wrong, start it "
-                    + "with an empty storage and join";
-        }
-        return "peer " + from + " was started for a group of " + GroupSetup.describe(introduction.getGroup())
-                + ", this replica for one of "
-                + group().map(GroupSetup::describe).orElse("unknown members") + "; all members must have the same";
     }
 
     /** If this replica has an empty storage, says once how it can return to a group that knows another one. */
@@ -539,7 +465,7 @@ public final class GroupFormation {
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
         if (mismatch.hasIdentity()
                 && context.identity().get().filter(sender::differsFrom).isPresent()) {
-            if (mismatched.add(from)) {
+            if (introductions.isNewMismatch(from)) {
                 LOG.warn(
                         "{}: ignores {}, which has the data of {}, another group or history. To add it, start it with an "
                                 + "empty storage and join",
@@ -551,7 +477,7 @@ public final class GroupFormation {
         }
         long lostId = mismatch.getKnownStorageId();
         if (mismatch.getMembershipIndex() < peers.membershipIndex()) {
-            toReplace.put(from, lostId);
+            introductions.replace(from, lostId);
             return;
         }
         // The operator's confirmation counts only in a group that still has its founding members.
@@ -571,15 +497,15 @@ public final class GroupFormation {
                     + ". That storage contains promises to the group. Start the replica with its old directory. If "
                     + "that is lost, start it with an empty one and call replaceStorage on the leader");
         }
-        toReplace.put(from, lostId);
+        introductions.replace(from, lostId);
     }
 
     /**
      * Handles a report that the peer has lost its storage and restarts with a new one, as its operator has confirmed.
      */
     public void onStorageReplaced(PeerId from, long storageId, Introduction introduction) {
-        if (!isSameGroup(from, introduction)) {
-            frames.sendTo(storageId, from, Envelope.Kind.CONFIG_MISMATCH, introduction());
+        if (!introductions.isSameGroup(from, introduction)) {
+            introductions.refuse(from, storageId);
             return;
         }
         if (peers.addressOf(from) != storageId) {
@@ -596,10 +522,14 @@ public final class GroupFormation {
             confirmedByMembers.remove(from);
             onReplaced.accept(from);
         }
-        toConfirm.put(from, 0L);
+        introductions.confirm(from, 0L);
     }
 
     public RemovalNotices removals() {
         return removals;
+    }
+
+    public Introductions introductions() {
+        return introductions;
     }
 }
