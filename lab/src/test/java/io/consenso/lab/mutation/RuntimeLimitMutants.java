@@ -18,7 +18,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "member-by-one-confirmation",
                         "A replica with an empty storage becomes a member only when all other voters have stored its storage id.",
-                        "GroupFormation",
+                        "Confirmations",
                         """
                 .allMatch(peer ->
                         peer.equals(context.self()) || confirmed.contains(peer) || context.formWithout().contains(peer));

@@ -58,16 +58,11 @@ public final class GroupFormation {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
+    private final Confirmations confirmations;
     private final Introductions introductions;
     private final GroupIdInquiry inquiry;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
-
-    /** Peers that have stored the id of this storage. */
-    private final Set<PeerId> confirmed = new HashSet<>();
-
-    /** The peers in {@code confirmed} that were members of the group when they sent the confirmation. */
-    private final Set<PeerId> confirmedByMembers = new HashSet<>();
 
     private final Set<PeerId> introducedTo = new HashSet<>();
 
@@ -113,6 +108,7 @@ public final class GroupFormation {
         this.onReplaced = onReplaced;
         addresses = new MemberAddresses(context);
         introductions = new Introductions(context, setup, stored, frames, addresses);
+        confirmations = new Confirmations(context, setup, stored);
         inquiry = new GroupIdInquiry(context);
         stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
@@ -124,7 +120,7 @@ public final class GroupFormation {
     }
 
     private void joinIfConfirmed() {
-        if (!isMember() && setup.founders().map(this::isConfirmed).orElse(false)) {
+        if (!isMember() && setup.founders().map(confirmations::areEnough).orElse(false)) {
             join(setup.config().orElseThrow(), false);
         }
     }
@@ -133,29 +129,6 @@ public final class GroupFormation {
         stored.join(group, exists);
         context.identity().joined(stored.group().orElseThrow());
         LOG.info("{}: joined the group {}", context.name(), GroupSetup.describe(group));
-    }
-
-    private boolean isConfirmed(Membership founders) {
-        boolean byAll = founders.voters().stream()
-                .allMatch(peer -> peer.equals(context.self())
-                        || confirmed.contains(peer)
-                        || context.formWithout().contains(peer));
-        // A storage of format 1 has voted in this group, and has kept its promises. The other founders may be gone.
-        if (stored.engine().isPresent() && !confirmedByMembers.isEmpty()) {
-            return true;
-        }
-        // If the operator has confirmed the loss, fewer confirmations are sufficient. They must come from members,
-        // because a new replica does not have the committed entries.
-        return byAll || (context.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
-    }
-
-    /**
-     * Returns how many members must confirm a new storage. At least one of them has each committed entry, even if the
-     * lost storage was part of the write quorum.
-     */
-    private int confirmationsToReturn(Membership founders) {
-        int writeQuorum = setup.engine().writeQuorum(founders);
-        return Math.max(founders.majority(), founders.voters().size() - writeQuorum + 1);
     }
 
     /**
@@ -255,7 +228,7 @@ public final class GroupFormation {
 
     private boolean hasAnswered(PeerId peer) {
         if (!isMember()) {
-            return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
+            return confirmations.contains(peer);
         }
         return (invited.containsKey(peer) ? answerOf(peer) : peers.storageOf(peer)).isPresent();
     }
@@ -414,12 +387,10 @@ public final class GroupFormation {
         peers.learn(from, storageId);
         addresses.onIntroduction(from, introduction.getAddressesMap());
         invited.replace(from, storageId);
-        confirmed.add(from);
-        if (introduction.getMember() && !isOther(from, storageId)) {
-            confirmedByMembers.add(from);
-            if (setup.isWitness() && isMember() && peers.isListed(from)) {
-                context.identity().learn(introduction.getGroupId());
-            }
+        boolean isOfMember = introduction.getMember() && !isOther(from, storageId);
+        confirmations.add(from, isOfMember);
+        if (isOfMember && setup.isWitness() && isMember() && peers.isListed(from)) {
+            context.identity().learn(introduction.getGroupId());
         }
         joinIfConfirmed();
     }
@@ -518,8 +489,7 @@ public final class GroupFormation {
                     "{}: {} has lost its storage and restarted with a new one, as confirmed by its operator",
                     context.name(),
                     from);
-            confirmed.remove(from);
-            confirmedByMembers.remove(from);
+            confirmations.remove(from);
             onReplaced.accept(from);
         }
         introductions.confirm(from, 0L);
