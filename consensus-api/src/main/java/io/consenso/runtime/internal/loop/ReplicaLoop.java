@@ -188,7 +188,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         members.ifPresent(formation::follow);
         versions = new VersionAgreement(context.self(), context.version());
         identity = new IdentityProposal(context);
-        changes = new MembershipRequests(context, log.stored(), formation, setup.engine(), versions, apply::version);
+        changes = new MembershipRequests(context, log.stored(), formation.invitations(), setup.engine(), versions, apply::version);
         long timeout = setup.engine().electionTimeout().toNanos();
         lag = new DiskLag(log, timeout);
         stops = new StopNotices(context.self(), frames, timeout);
@@ -409,8 +409,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
     @Override
     public void onConnect(PeerId peer) {
-        if (!stopped && formation.awaitsReplies()) {
-            inbox.add(() -> formation.onConnect(peer));
+        if (!stopped && formation.invitations().awaitsReplies()) {
+            inbox.add(() -> formation.invitations().onConnect(peer));
             wakeApart();
         }
     }
@@ -684,7 +684,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             memory.applied(apply.applied().index());
         }
         memory.settle();
-        long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.introduce(now));
+        long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.invitations().introduce(now));
         armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
         isProcessing = false;
     }

@@ -17,16 +17,7 @@ import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Frame;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
-    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
     private final ReplicaContext context;
     private final StoredState stored;
@@ -58,31 +47,12 @@ public final class GroupFormation {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
+    private final Invitations invitations;
     private final Confirmations confirmations;
     private final Introductions introductions;
     private final GroupIdInquiry inquiry;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
-
-    private final Set<PeerId> introducedTo = new HashSet<>();
-
-    /** Processes that will become members, with the storage that has answered the invitation; 0 before the answer. */
-    private final Map<PeerId, Long> invited = new TreeMap<>();
-
-    /**
-     * The number of the last invitation; 0 before the first one. The former storage of an invited process may have sent
-     * answers to earlier introductions, which can arrive late. They must not count.
-     */
-    private long invitation;
-
-    /** Processes that have sent messages to this member although its log does not contain them. */
-    private final Set<PeerId> unlisted = new TreeSet<>();
-
-    private Set<PeerId> missingLogged = Set.of();
-    private boolean isLossLogged;
-    private long retryAtNanos;
-    private long retryDelayNanos;
-    private volatile boolean isComplete;
 
     /**
      * Starts to form the group, unless the storage already belongs to a member.
@@ -109,6 +79,7 @@ public final class GroupFormation {
         addresses = new MemberAddresses(context);
         introductions = new Introductions(context, setup, stored, frames, addresses);
         confirmations = new Confirmations(context, setup, stored);
+        invitations = new Invitations(context, setup, stored, frames, addresses, introductions, confirmations);
         inquiry = new GroupIdInquiry(context);
         stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
@@ -144,143 +115,26 @@ public final class GroupFormation {
                             : context.self() + " is a witness of this group; start it with witnesses");
         }
         addresses.follow(members);
-        withdraw(members.members().keySet());
-        introduceAgain();
-    }
-
-    /**
-     * Asks a process that will become a member for its storage id. {@link StoredState#storageOf} returns the id when it
-     * is known. If the process is a member now, only {@link #answerOf} returns it.
-     */
-    void invite(PeerId peer) {
-        peers.forget(peer);
-        invited.put(peer, Envelope.ANY_STORAGE);
-        invitation = context.host().random().nextLong() | 1;
-        introduceAgain();
-    }
-
-    /** Returns the storage that has answered the invitation. */
-    OptionalLong answerOf(PeerId peer) {
-        long answer = invited.getOrDefault(peer, Envelope.ANY_STORAGE);
-        return answer == Envelope.ANY_STORAGE ? OptionalLong.empty() : OptionalLong.of(answer);
-    }
-
-    /** Stops asking for the storage id. */
-    void withdraw(Set<PeerId> peers) {
-        invited.keySet().removeAll(peers);
-    }
-
-    /** Returns whether the reply of a peer may be missing. Any thread. */
-    public boolean awaitsReplies() {
-        return !isComplete;
-    }
-
-    /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
-    public void onConnect(PeerId peer) {
-        introducedTo.remove(peer);
-        sendHelloOnce(peer);
-    }
-
-    private void introduceAgain() {
-        isComplete = false;
-        retryDelayNanos = 0;
-    }
-
-    /**
-     * Sends an introduction to each peer whose reply is missing, if it is time. Returns when to call this method again.
-     */
-    public long introduce(long nowNanos) {
-        addresses.start();
-        if (isComplete) {
-            return Long.MAX_VALUE;
-        }
-        List<PeerId> missing = missing();
-        if (missing.isEmpty()) {
-            // Later calls, one per run of the loop, can return early until the members change.
-            isComplete = isMember();
-            unlisted.clear();
-            return Long.MAX_VALUE;
-        }
-        if (retryDelayNanos == 0 || nowNanos - retryAtNanos >= 0) {
-            logMissing(missing);
-            missing.forEach(this::sendHello);
-            introducedTo.clear();
-            // The application waits for the answer of a new member.
-            retryDelayNanos = invited.isEmpty()
-                    ? Math.min(RETRY_NANOS_MAX, Math.max(RETRY_NANOS, retryDelayNanos * 2))
-                    : RETRY_NANOS;
-            retryAtNanos = nowNanos + retryDelayNanos;
-        }
-        return retryAtNanos;
-    }
-
-    private List<PeerId> missing() {
-        List<PeerId> missing = new ArrayList<>();
-        Set<PeerId> others = new TreeSet<>(invited.keySet());
-        others.addAll(unlisted);
-        for (PeerId peer : isMember() ? peers.peersWith(others) : founders()) {
-            if (!peer.equals(context.self()) && (!hasAnswered(peer) || (isMember() && addresses.needsReplyOf(peer)))) {
-                missing.add(peer);
-            }
-        }
-        return missing;
-    }
-
-    private boolean hasAnswered(PeerId peer) {
-        if (!isMember()) {
-            return confirmations.contains(peer);
-        }
-        return (invited.containsKey(peer) ? answerOf(peer) : peers.storageOf(peer)).isPresent();
-    }
-
-    private Set<PeerId> founders() {
-        return setup.founders().map(Membership::voters).orElse(Collections.emptySortedSet());
-    }
-
-    /** Warns only after several seconds, because processes never start at the same moment. */
-    private void logMissing(List<PeerId> missing) {
-        Set<PeerId> now = Set.copyOf(missing);
-        if (!isMember() && !isLossLogged && retryDelayNanos >= RETRY_NANOS_MAX / 2 && !now.equals(missingLogged)) {
-            missingLogged = now;
-            LOG.warn(
-                    "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
-                            + "started, start the others with formWithout",
-                    context.name(),
-                    missing);
-        }
-    }
-
-    private void sendHello(PeerId peer) {
-        if (invited.containsKey(peer)) {
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own(0, invitation));
-        } else if (isMember()) {
-            frames.send(peer, Envelope.Kind.HELLO, introductions.own());
-        } else {
-            // The storage of the peer that this replica knows may be lost.
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own());
-        }
+        invitations.withdraw(members.members().keySet());
+        invitations.introduceAgain();
     }
 
     /** Returns whether a frame may be processed. Sends a reply if the peer uses another storage than before. */
     public boolean accepts(PeerId from, Envelope envelope) {
         if (!envelope.isFor(stored.storageId())) {
             // The peer is running and knows another storage of this replica. Its reply will report that.
-            sendHelloOnce(from);
-            logLostStorage();
+            invitations.sendHelloOnce(from);
+            invitations.logLostStorage();
             return false;
         }
         boolean isKnown = peers.storageOf(from).isPresent();
         if (!isKnown && isMember()) {
-            // The peer may lead the group although this replica has missed the entry that added it.
-            if (unlisted.add(from)) {
-                isComplete = false;
-            }
-            sendHelloOnce(from);
+            invitations.heardUnknown(from);
         } else if (setup.isWitness()
                 && envelope.kind() == Envelope.Kind.ENGINE
                 && isMember()
                 && inquiry.isDue(envelope.version())) {
-            sendHello(from);
+            invitations.sendHello(from);
         }
         long storageId = envelope.storageId();
         return switch (envelope.kind()) {
@@ -303,7 +157,7 @@ public final class GroupFormation {
         if (!isOther(from, seen)) {
             return false;
         }
-        invited.replace(from, seen);
+        invitations.answered(from, seen);
         StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
                 .setSeenStorageId(seen)
                 .setKnownStorageId(peers.addressOf(from))
@@ -311,16 +165,6 @@ public final class GroupFormation {
         context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
         frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
-    }
-
-    /**
-     * Sends an introduction to a peer that is running, if its reply is missing. Does so only once until the next retry.
-     * Otherwise two new replicas whose replies are lost would exchange introductions endlessly.
-     */
-    private void sendHelloOnce(PeerId peer) {
-        if (missing().contains(peer) && introducedTo.add(peer)) {
-            sendHello(peer);
-        }
     }
 
     /** Handles an introduction. The reply is sent after the peer's storage id is durable. */
@@ -331,12 +175,12 @@ public final class GroupFormation {
         }
         if (introductions.isSameGroup(from, introduction)) {
             // A late introduction can come from a lost storage of the new member. Only its answer counts.
-            if (!invited.containsKey(from)) {
+            if (!invitations.isInvited(from)) {
                 peers.learn(from, storageId);
             }
             addresses.onIntroduction(from, introduction.getAddressesMap());
             introductions.confirm(from, introduction.getInvitation());
-            sendHelloOnce(from);
+            invitations.sendHelloOnce(from);
         } else {
             introductions.refuse(from, storageId);
         }
@@ -380,13 +224,13 @@ public final class GroupFormation {
      */
     public void onConfirmed(PeerId from, long storageId, Introduction introduction) {
         joinGroupOf(introduction);
-        boolean isLate = invited.containsKey(from) && introduction.getInvitation() != invitation;
+        boolean isLate = invitations.isLate(from, introduction.getInvitation());
         if (isLate || !introductions.isSameGroup(from, introduction)) {
             return;
         }
         peers.learn(from, storageId);
         addresses.onIntroduction(from, introduction.getAddressesMap());
-        invited.replace(from, storageId);
+        invitations.answered(from, storageId);
         boolean isOfMember = introduction.getMember() && !isOther(from, storageId);
         confirmations.add(from, isOfMember);
         if (isOfMember && setup.isWitness() && isMember() && peers.isListed(from)) {
@@ -402,20 +246,6 @@ public final class GroupFormation {
     public void onConfigMismatch(PeerId from, Introduction introduction) {
         if (!introductions.isSameGroup(from, introduction) && introduction.getMember() && !isMember()) {
             throw new IllegalStateException(introductions.mismatch(from, introduction));
-        }
-    }
-
-    /** If this replica has an empty storage, says once how it can return to a group that knows another one. */
-    private void logLostStorage() {
-        if (!isMember() && !isLossLogged) {
-            isLossLogged = true;
-            LOG.warn(
-                    "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "
-                            + "If it was started with a wrong directory, restart it with the right one. If the storage "
-                            + "is lost, call replaceStorage({}) on the leader, or run consenso replace-disk",
-                    context.name(),
-                    context.self(),
-                    context.self());
         }
     }
 
@@ -455,7 +285,7 @@ public final class GroupFormation {
         if (context.replaceLostStorage() && mismatch.getMembershipIndex() == 0) {
             stored.addReplaced(lostId);
         } else if (!stored.hasReplaced(lostId) && !isMember()) {
-            logLostStorage();
+            invitations.logLostStorage();
             return;
         } else if (!stored.hasReplaced(lostId)
                 && sender.groupId() == 0
@@ -501,5 +331,9 @@ public final class GroupFormation {
 
     public Introductions introductions() {
         return introductions;
+    }
+
+    public Invitations invitations() {
+        return invitations;
     }
 }

@@ -42,7 +42,7 @@ public final class MembershipRequests {
 
     private final ReplicaContext context;
     private final StoredState stored;
-    private final GroupFormation formation;
+    private final Invitations invitations;
     private final EngineFactory<?> engine;
     private final VersionAgreement versions;
     private final Supplier<Version> version;
@@ -101,13 +101,13 @@ public final class MembershipRequests {
     public MembershipRequests(
             ReplicaContext context,
             StoredState stored,
-            GroupFormation formation,
+            Invitations invitations,
             EngineFactory<?> engine,
             VersionAgreement versions,
             Supplier<Version> version) {
         this.context = context;
         this.stored = stored;
-        this.formation = formation;
+        this.invitations = invitations;
         this.engine = engine;
         this.versions = versions;
         this.version = version;
@@ -205,8 +205,8 @@ public final class MembershipRequests {
         }
         try {
             request.withdrawAddresses = offerAddresses(request, progress.membership());
-            added(request, progress).forEach(formation::invite);
-            request.returning.ifPresent(formation::invite);
+            added(request, progress).forEach(invitations::invite);
+            request.returning.ifPresent(invitations::invite);
             // A voter may have failed a moment ago.
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
@@ -235,13 +235,13 @@ public final class MembershipRequests {
         if (!request.isSubmitted && request.refusal.isEmpty()) {
             versions.silent(added(request, progress)).stream()
                     .filter(peer -> stored.peers().storageOf(peer).isPresent())
-                    .forEach(formation::invite);
+                    .forEach(invitations::invite);
         }
     }
 
     /** Returns why the storage of a member that has answered cannot be replaced; empty if it can. */
     private Optional<String> returnRefusal(PeerId peer) {
-        return stored.peers().storageOf(peer).equals(formation.answerOf(peer))
+        return stored.peers().storageOf(peer).equals(invitations.answerOf(peer))
                 ? Optional.of(peer + " still uses the storage that the group knows")
                 : Optional.empty();
     }
@@ -276,7 +276,7 @@ public final class MembershipRequests {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
         unknown.removeIf(
                 peer -> peer.equals(context.self()) || stored.peers().storageOf(peer).isPresent());
-        request.returning.filter(peer -> formation.answerOf(peer).isEmpty()).ifPresent(unknown::add);
+        request.returning.filter(peer -> invitations.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
 
@@ -319,8 +319,8 @@ public final class MembershipRequests {
                 request.isBegun ? failureAfterBegin(isWanted, age) : failureBeforeBegin(request, progress, age);
         failure.ifPresent(reason -> {
             request.withdrawAddresses.run();
-            formation.withdraw(request.requested.members().keySet());
-            request.returning.map(Set::of).ifPresent(formation::withdraw);
+            invitations.withdraw(request.requested.members().keySet());
+            request.returning.map(Set::of).ifPresent(invitations::withdraw);
             context.callbacks().fail(request.future, reason);
         });
         return failure.isPresent();
