@@ -423,7 +423,7 @@ final class RuntimeMutants {
                 mutant(
                         "lost-storage-not-recognised",
                         "Messages of a replica with another storage are ignored.",
-                        "GroupFormation",
+                        "StorageFence",
                         "known.isPresent() && known.getAsLong() != storageId;",
                         "false;",
                         "ReplicaMembershipFaultTest#aReplicaReturnsAfterAnotherOneGotANewStorage"),

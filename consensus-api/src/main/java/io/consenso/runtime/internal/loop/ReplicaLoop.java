@@ -828,7 +828,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             if (envelope.isFor(log.stored().storageId())) {
                 log.requireComplete(from, envelope.disks().seenCount());
             }
-            if (formation.accepts(from, envelope)) {
+            if (formation.fence().accepts(from, envelope)) {
                 versions.heard(from, envelope.version());
                 transfer.heard(from);
                 dispatch(from, envelope);

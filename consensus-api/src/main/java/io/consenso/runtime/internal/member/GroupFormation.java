@@ -10,14 +10,10 @@ import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
 import io.consenso.runtime.proto.StorageMismatch;
-import io.consenso.spi.Frame;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,10 +43,10 @@ public final class GroupFormation {
     private final GroupSetup<?> setup;
     private final FrameSender frames;
     private final MemberAddresses addresses;
+    private final StorageFence fence;
     private final Invitations invitations;
     private final Confirmations confirmations;
     private final Introductions introductions;
-    private final GroupIdInquiry inquiry;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
 
@@ -80,7 +76,7 @@ public final class GroupFormation {
         introductions = new Introductions(context, setup, stored, frames, addresses);
         confirmations = new Confirmations(context, setup, stored);
         invitations = new Invitations(context, setup, stored, frames, addresses, introductions, confirmations);
-        inquiry = new GroupIdInquiry(context);
+        fence = new StorageFence(context, setup, stored, frames, invitations);
         stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
     }
@@ -119,58 +115,10 @@ public final class GroupFormation {
         invitations.introduceAgain();
     }
 
-    /** Returns whether a frame may be processed. Sends a reply if the peer uses another storage than before. */
-    public boolean accepts(PeerId from, Envelope envelope) {
-        if (!envelope.isFor(stored.storageId())) {
-            // The peer is running and knows another storage of this replica. Its reply will report that.
-            invitations.sendHelloOnce(from);
-            invitations.logLostStorage();
-            return false;
-        }
-        boolean isKnown = peers.storageOf(from).isPresent();
-        if (!isKnown && isMember()) {
-            invitations.heardUnknown(from);
-        } else if (setup.isWitness()
-                && envelope.kind() == Envelope.Kind.ENGINE
-                && isMember()
-                && inquiry.isDue(envelope.version())) {
-            invitations.sendHello(from);
-        }
-        long storageId = envelope.storageId();
-        return switch (envelope.kind()) {
-            case STORAGE_MISMATCH, STORAGE_REPLACED -> true;
-            case CONFIG_MISMATCH -> !isOther(from, storageId);
-            // An invitation or a confirmation also counts if its sender has a new storage.
-            case HELLO, HELLO_CONFIRMED -> !isMember() || !refuses(from, storageId);
-            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED ->
-                isMember() && isKnown && !refuses(from, storageId);
-        };
-    }
-
-    private boolean isOther(PeerId from, long storageId) {
-        OptionalLong known = peers.storageOf(from);
-        return peers.isListed(from) && known.isPresent() && known.getAsLong() != storageId;
-    }
-
-    /** Returns whether the peer uses another storage than before. Tells it which one is known. */
-    private boolean refuses(PeerId from, long seen) {
-        if (!isOther(from, seen)) {
-            return false;
-        }
-        invitations.answered(from, seen);
-        StorageMismatch.Builder mismatch = StorageMismatch.newBuilder()
-                .setSeenStorageId(seen)
-                .setKnownStorageId(peers.addressOf(from))
-                .setMembershipIndex(peers.membershipIndex());
-        context.identity().get().map(IdentityCodec::encode).ifPresent(mismatch::setIdentity);
-        frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
-        return true;
-    }
-
     /** Handles an introduction. The reply is sent after the peer's storage id is durable. */
     public void onHello(PeerId from, long storageId, Introduction introduction) {
         joinGroupOf(introduction);
-        if (refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
+        if (fence.refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
             return;
         }
         if (introductions.isSameGroup(from, introduction)) {
@@ -231,7 +179,7 @@ public final class GroupFormation {
         peers.learn(from, storageId);
         addresses.onIntroduction(from, introduction.getAddressesMap());
         invitations.answered(from, storageId);
-        boolean isOfMember = introduction.getMember() && !isOther(from, storageId);
+        boolean isOfMember = introduction.getMember() && !fence.isOther(from, storageId);
         confirmations.add(from, isOfMember);
         if (isOfMember && setup.isWitness() && isMember() && peers.isListed(from)) {
             context.identity().learn(introduction.getGroupId());
@@ -335,5 +283,9 @@ public final class GroupFormation {
 
     public Invitations invitations() {
         return invitations;
+    }
+
+    public StorageFence fence() {
+        return fence;
     }
 }
