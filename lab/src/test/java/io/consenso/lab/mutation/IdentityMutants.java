@@ -23,7 +23,7 @@ final class IdentityMutants {
                         "removed-replica-confirms-founders",
                         "A replica that is not in its own log confirms no founder.",
                         "GroupFormation",
-                        "return isRemoved || !stored.peers().isListed();",
+                        "return isRemoved || !peers.isListed();",
                         "return isRemoved;",
                         "ReplicaStorageIdTest#aRemovedReplicaDoesNotHelpEmptyFoundersToFormTheGroupAgain"),
                 mutant(

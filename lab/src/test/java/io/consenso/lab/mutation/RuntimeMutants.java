@@ -437,7 +437,7 @@ final class RuntimeMutants {
                 mutant(
                         "adopted-peer-keeps-its-acknowledgements",
                         "Acknowledgements of a peer do not count after it has lost its storage.",
-                        "GroupFormation",
+                        "LostStorage",
                         "onReplaced.accept(from);",
                         "",
                         "ReplicaFaultTest#s41_aReplacedDiskRejoinsWhenItsOperatorAllowsIt"),

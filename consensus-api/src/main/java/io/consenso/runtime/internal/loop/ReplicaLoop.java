@@ -24,6 +24,7 @@ import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.member.IdentityProposal;
+import io.consenso.runtime.internal.member.LostStorage;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.member.VersionAgreement;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -95,6 +96,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private final Ordering ordering;
     private final Forwarder forwarder;
     private final GroupFormation formation;
+    private final LostStorage lostStorage;
     private final LeadershipTransfer transfer;
     private final VersionAgreement versions;
     private final IdentityProposal identity;
@@ -184,7 +186,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         damage = new StoredDamage(context, setup, log, snapshots.store());
         space = new DiskSpace(context, setup.engine());
         transfer = new LeadershipTransfer(context, space);
-        formation = new GroupFormation(context, setup, log.stored(), frames, this::flush, peer -> engine.forgotten(peer));
+        formation = new GroupFormation(context, setup, log.stored(), frames);
+        lostStorage = new LostStorage(context, log.stored(), formation, this::flush, peer -> engine.forgotten(peer));
         members.ifPresent(formation::follow);
         versions = new VersionAgreement(context.self(), context.version());
         identity = new IdentityProposal(context);
@@ -892,9 +895,9 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                         from, Headers.parse(content, SnapshotRequest.parser()).header());
             case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
             case STORAGE_MISMATCH ->
-                formation.onStorageMismatch(
+                lostStorage.onStorageMismatch(
                         from, Headers.parse(content, StorageMismatch.parser()).header());
-            case STORAGE_REPLACED -> formation.onStorageReplaced(from, envelope.storageId(), introduction(content));
+            case STORAGE_REPLACED -> lostStorage.onStorageReplaced(from, envelope.storageId(), introduction(content));
             case HELLO -> {
                 formation.onHello(from, envelope.storageId(), introduction(content));
                 beginIfMember();
