@@ -172,8 +172,8 @@ final class RuntimeMutants {
                 mutant(
                         "read-served-before-applied",
                         "A read is answered when the state machine has applied the log up to the read index (6.4).",
-                        "ApplyLane",
-                        "while (!granted.isEmpty() && granted.peek().atIndex() <= applied.index()) {",
+                        "QueryRunner",
+                        "while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {",
                         "while (!granted.isEmpty()) {"),
                 mutant(
                         "read-rounds-share-an-id",

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.Bytes;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
@@ -31,17 +30,14 @@ import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
-import io.consenso.spi.Surroundings;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -67,9 +63,9 @@ public final class ApplyLane {
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
     private final Applier applier;
+    private final QueryRunner queries;
     private final LogTail tail;
     private final LocalRequests requests;
-    private final Reads reads;
     private final SnapshotTrigger trigger;
     private final Host host;
     private final Callbacks callbacks;
@@ -77,7 +73,6 @@ public final class ApplyLane {
     private final Events events;
 
     private final Histogram latency = new Histogram();
-    private final PriorityQueue<Granted> granted = new PriorityQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
     private volatile long committed;
@@ -99,13 +94,6 @@ public final class ApplyLane {
     private volatile boolean closing;
     private volatile boolean stopped;
     private volatile boolean closed;
-
-    private record Granted(long atIndex, Queue<Reads.Read> queries) implements Comparable<Granted> {
-        @Override
-        public int compareTo(Granted other) {
-            return Long.compare(atIndex, other.atIndex);
-        }
-    }
 
     private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
@@ -154,9 +142,9 @@ public final class ApplyLane {
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
         applier = new Applier(context, replication, requests, sessions, events::wake);
+        queries = new QueryRunner(machine, requests, context.callbacks(), this::isEnding);
         this.tail = tail;
         this.requests = requests;
-        reads = requests.reads();
         this.trigger = trigger;
         host = context.host();
         callbacks = context.callbacks();
@@ -225,24 +213,16 @@ public final class ApplyLane {
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
-    public void serve(long atIndex, List<Reads.Read> queries) {
-        Granted waiting = new Granted(atIndex, new ArrayDeque<>(queries));
+    public void serve(long atIndex, List<Reads.Read> granted) {
         handOver(() -> {
-            granted.add(waiting);
+            queries.add(atIndex, granted);
             serveGranted();
         });
     }
 
     /** Removes queries whose deadline passed while they waited for their index. Any thread. */
     public void dropLate(long nowNanos) {
-        lane.execute(() -> granted.removeIf(waiting -> {
-            boolean isOver = waiting.queries().stream()
-                    .allMatch(read -> read.isLate(nowNanos) || read.future().isDone());
-            if (isOver) {
-                waiting.queries().forEach(reads::leave);
-            }
-            return isOver;
-        }));
+        lane.execute(() -> queries.dropLate(nowNanos));
     }
 
     /**
@@ -345,7 +325,7 @@ public final class ApplyLane {
      */
     public void restore(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
         lane.execute(() -> {
-            if (stopped || closing) {
+            if (isEnding()) {
                 return;
             }
             try {
@@ -406,8 +386,7 @@ public final class ApplyLane {
     }
 
     private void refuseAll() {
-        granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
-        granted.clear();
+        queries.refuseAll();
         checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
         checkpoints.clear();
     }
@@ -436,7 +415,7 @@ public final class ApplyLane {
 
     private void applyCommitted() {
         scheduled.set(false);
-        if (stopped || closing || isPaused) {
+        if (isEnding() || isPaused) {
             return;
         }
         try {
@@ -491,8 +470,18 @@ public final class ApplyLane {
         return members.orElseGet(events::founders);
     }
 
+    private boolean isEnding() {
+        return stopped || closing;
+    }
+
+    private void serveGranted() {
+        if (!isPaused) {
+            queries.serveUpTo(applied.index());
+        }
+    }
+
     private void executeIfDue() {
-        if (stopped || closing || toExecute.isEmpty() || toExecute.get().atIndex() > applied.index()) {
+        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > applied.index()) {
             return;
         }
         Waiting waiting = toExecute.get();
@@ -507,47 +496,8 @@ public final class ApplyLane {
         waiting.whenExecuted().accept(prepared);
     }
 
-    private void serveGranted() {
-        if (isPaused) {
-            return;
-        }
-        while (!granted.isEmpty() && granted.peek().atIndex() <= applied.index()) {
-            Queue<Reads.Read> queries = granted.remove().queries();
-            requests.batch(() -> {
-                // A future keeps its answer in memory, so each leaves the queue before the next is answered.
-                for (Reads.Read read = queries.poll(); read != null; read = queries.poll()) {
-                    answer(read);
-                }
-            });
-        }
-    }
-
-    private void answer(Reads.Read read) {
-        if (stopped || closing) {
-            refuse(read);
-            return;
-        }
-        reads.leave(read);
-        if (read.future().isDone()) {
-            return;
-        }
-        Bytes reply;
-        try {
-            reply = read.runOn(machine);
-        } catch (Throwable t) {
-            Surroundings.isolate(() -> read.future().completeExceptionally(t));
-            return;
-        }
-        Surroundings.isolate(() -> read.future().complete(reply));
-    }
-
-    private void refuse(Reads.Read read) {
-        reads.leave(read);
-        callbacks.fail(read.future(), ReplicaContext.closedFault());
-    }
-
     private void captureIfDue() {
-        if (stopped || closing || applied.index() == 0) {
+        if (isEnding() || applied.index() == 0) {
             return;
         }
         boolean asked = !checkpoints.isEmpty();
