@@ -49,7 +49,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "restored-without-a-buffer",
                         "A state machine reads its snapshot through a buffer.",
-                        "ApplyLane",
+                        "StateCapture",
                         "new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)",
                         "store.open(snapshot)",
                         "ReplicaSnapshotTest#aStateIsRestoredThroughABuffer"),
@@ -196,11 +196,11 @@ final class RuntimeLimitMutants {
                 mutant(
                         "failed-capture-halts",
                         "A failed snapshot does not halt the replica.",
-                        "ApplyLane",
+                        "StateCapture",
                         """
                 LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
                 """,
-                        "fail(t);",
+                        "((ApplyLane.Events) events).fault(t);",
                         "ReplicaSnapshotTest#aStateThatCannotBeCapturedCostsASnapshotAndNoReplica"),
                 mutant(
                         "thread-state-reaches-the-next-command",

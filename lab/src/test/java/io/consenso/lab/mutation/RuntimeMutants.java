@@ -342,7 +342,7 @@ final class RuntimeMutants {
                 mutant(
                         "snapshot-labelled-ahead-of-its-state",
                         "A snapshot contains all entries up to its index (5).",
-                        "ApplyLane",
+                        "StateCapture",
                         "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
                         """
                         LogPosition label =
@@ -352,7 +352,7 @@ final class RuntimeMutants {
                 mutant(
                         "snapshot-labelled-behind-its-state",
                         "A snapshot contains no entry after its index (5).",
-                        "ApplyLane",
+                        "StateCapture",
                         "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
                         """
                         LogPosition label =

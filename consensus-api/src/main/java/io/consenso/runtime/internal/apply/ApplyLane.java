@@ -4,15 +4,12 @@ package io.consenso.runtime.internal.apply;
 
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
-import io.consenso.Membership;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.Histogram;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
@@ -20,22 +17,16 @@ import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.request.ReplyMemory;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
-import io.consenso.runtime.internal.snapshot.SnapshotCodec;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
-import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -48,13 +39,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine on the apply lane: applies committed entries in order, answers this replica's proposals and
- * granted queries, and captures and restores snapshots.
+ * Runs the state machine on the apply lane. Applies committed entries in order, and runs queries, snapshots and the work
+ * of a leader between them.
  */
 public final class ApplyLane {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyLane.class);
     private static final long SLICE_BYTES = 1 << 20;
-    private static final int BUFFER_BYTES = 64 << 10;
     private static final long QUICK_NANOS = 500_000;
 
     private final ReplicaContext context;
@@ -63,32 +53,26 @@ public final class ApplyLane {
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
     private final Applier applier;
+    private final StateCapture capture;
     private final QueryRunner queries;
     private final LogTail tail;
     private final LocalRequests requests;
-    private final SnapshotTrigger trigger;
     private final Host host;
-    private final Callbacks callbacks;
     private final Host.Lane lane;
     private final Events events;
 
     private final Histogram latency = new Histogram();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
     private volatile long committed;
     private volatile LogPosition applied = LogPosition.ZERO;
     private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
     private Optional<Waiting> toExecute = Optional.empty();
-
-    /** The members at the applied position. Empty if they are the founding ones. */
-    private Optional<Membership> members = Optional.empty();
 
     /** Whether the last task was short. */
     private volatile boolean isQuick = true;
 
     private volatile long busySinceNanos = Long.MAX_VALUE;
 
-    private long timerAtNanos = Long.MAX_VALUE;
     private boolean isReplyExpiryArmed;
     private volatile boolean isPaused;
     private volatile boolean closing;
@@ -98,29 +82,9 @@ public final class ApplyLane {
     private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
     /** Receives the events of the apply lane. */
-    public interface Events {
+    public interface Events extends StateCapture.Events {
         /** The loop lane has something to send. */
         void wake();
-
-        /**
-         * The state was captured at a position and must be written. The group had these members there.
-         */
-        void captured(
-                LogPosition at,
-                Membership members,
-                SnapshotTrigger.Kept kept,
-                SnapshotHeader header,
-                ReplicatedState.Snapshot state,
-                List<CompletableFuture<SnapshotMeta>> checkpoints);
-
-        /** Returns the members that formed the group. */
-        Membership founders();
-
-        /** Returns whether a peer is fetching the newest snapshot, which the next one would replace. */
-        boolean isSnapshotFetched();
-
-        /** Returns whether a peer is fetching or restoring a snapshot and will need the log after it. */
-        boolean isSnapshotServed();
 
         /** A committed entry cannot be read. The state is intact. */
         void unreadable(UncheckedIOException cause);
@@ -145,11 +109,10 @@ public final class ApplyLane {
         queries = new QueryRunner(machine, requests, context.callbacks(), this::isEnding);
         this.tail = tail;
         this.requests = requests;
-        this.trigger = trigger;
         host = context.host();
-        callbacks = context.callbacks();
         lane = host.lane(context.name() + "-apply");
         this.events = events;
+        capture = new StateCapture(context, lane, machine, applier, trigger, events, () -> isEnding() ? LogPosition.ZERO : applied);
     }
 
     /**
@@ -238,10 +201,7 @@ public final class ApplyLane {
 
     /** Captures a snapshot, as soon as at least one entry is applied. Any thread. */
     public void checkpoint(CompletableFuture<SnapshotMeta> future) {
-        handOver(() -> {
-            checkpoints.add(future);
-            captureIfDue();
-        });
+        handOver(() -> capture.checkpoint(future));
     }
 
     /**
@@ -271,36 +231,7 @@ public final class ApplyLane {
 
     /** Reports that the snapshot is durable, or that it has failed and must be taken again later. Any thread. */
     public void captureFinished(Optional<SnapshotStore.Stored> durable) {
-        lane.execute(() -> {
-            if (durable.isPresent()) {
-                trigger.finished(durable.get().length(), host.nanoTime());
-            } else {
-                trigger.failed(host.nanoTime());
-            }
-            captureIfDue();
-        });
-    }
-
-    /**
-     * Starts the timer for the next snapshot. The timer holds only a weak reference, so that it does not keep the state
-     * machine of a closed replica in memory.
-     */
-    private void armInterval() {
-        long now = host.nanoTime();
-        boolean asked = !checkpoints.isEmpty();
-        long left = asked ? SnapshotTrigger.LOOK_AGAIN_NANOS : trigger.intervalLeftNanos(now);
-        if (!(asked || trigger.isArmed()) || now + left >= timerAtNanos) {
-            return;
-        }
-        timerAtNanos = now + left;
-        WeakReference<ApplyLane> self = new WeakReference<>(this);
-        lane.after(left, () -> {
-            ApplyLane live = self.get();
-            if (live != null && !live.stopped) {
-                live.timerAtNanos = Long.MAX_VALUE;
-                live.captureIfDue();
-            }
-        });
+        lane.execute(() -> capture.finished(durable));
     }
 
     /** The log time of an idle group stands still, so a timer frees its stored replies for the other groups. */
@@ -349,17 +280,7 @@ public final class ApplyLane {
 
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
     public void restoreNow(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
-        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
-            SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
-            if (header == null) {
-                throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
-            }
-            applier.restore(header, snapshot.meta().index());
-            SnapshotCodec.readState(
-                    header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
-            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
-        }
-        members = Optional.of(snapshot.meta().membership());
+        capture.restore(store, snapshot);
         applied = snapshot.meta().position();
     }
 
@@ -387,8 +308,7 @@ public final class ApplyLane {
 
     private void refuseAll() {
         queries.refuseAll();
-        checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
-        checkpoints.clear();
+        capture.refuseAll();
     }
 
     private void schedule() {
@@ -434,7 +354,7 @@ public final class ApplyLane {
             }
             serveGranted();
             executeIfDue();
-            captureIfDue();
+            capture.captureIfDue();
             armReplyExpiry();
         } catch (Throwable t) {
             fail(t);
@@ -459,15 +379,8 @@ public final class ApplyLane {
             requests.batch(() -> applier.apply(entry, () -> applied = position));
             latency.recordNanos(host.nanoTime() - start);
         }
-        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
-            members = Optional.of(MembershipCodec.after(members(), entry.payload()));
-        }
+        capture.applied(entry);
         applied = position;
-        trigger.applied(entry.index(), entry.size());
-    }
-
-    private Membership members() {
-        return members.orElseGet(events::founders);
     }
 
     private boolean isEnding() {
@@ -494,47 +407,6 @@ public final class ApplyLane {
             return;
         }
         waiting.whenExecuted().accept(prepared);
-    }
-
-    private void captureIfDue() {
-        if (isEnding() || applied.index() == 0) {
-            return;
-        }
-        boolean asked = !checkpoints.isEmpty();
-        boolean isServed = events.isSnapshotServed();
-        boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
-        boolean isOverdue = trigger.isOverdue();
-        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, host.nanoTime())) {
-            if (isServed && isOverdue) {
-                LOG.warn(
-                        "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
-                                + "needs another one; if this repeats, raise catchUpBytesMax",
-                        context.name());
-            }
-            capture();
-        }
-        armInterval();
-    }
-
-    /**
-     * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
-     * continues.
-     */
-    private void capture() {
-        List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
-        checkpoints.clear();
-        SnapshotHeader header;
-        ReplicatedState.Snapshot state;
-        try {
-            header = applier.capture().toBuilder().setLogBytes(trigger.bytes()).build();
-            state = machine.snapshot();
-        } catch (Throwable t) {
-            trigger.failed(host.nanoTime());
-            LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
-            waiting.forEach(future -> callbacks.fail(future, t));
-            return;
-        }
-        events.captured(applied, members(), trigger.kept(), header, state, waiting);
     }
 
     private void fail(Throwable cause) {

@@ -1,0 +1,196 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.LogPosition;
+import io.consenso.Membership;
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.snapshot.SnapshotCodec;
+import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
+import io.consenso.spi.SnapshotStore;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Captures the state for a snapshot when one is due or requested, and restores it from one. Apply lane only. */
+public final class StateCapture {
+    private static final Logger LOG = LoggerFactory.getLogger(StateCapture.class);
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final ReplicaContext context;
+    private final Host host;
+    private final Callbacks callbacks;
+    private final Host.Lane lane;
+    private final ReplicatedState machine;
+    private final Applier applier;
+    private final SnapshotTrigger trigger;
+    private final Events events;
+    private final Supplier<LogPosition> position;
+    private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
+
+    /** The members at the applied position. Empty if they are the founding ones. */
+    private Optional<Membership> members = Optional.empty();
+
+    private long timerAtNanos = Long.MAX_VALUE;
+
+    /** Connects the captured states with the stored snapshots. */
+    public interface Events {
+        /**
+         * The state was captured at a position and must be written. The group had these members there.
+         */
+        void captured(
+                LogPosition at,
+                Membership members,
+                SnapshotTrigger.Kept kept,
+                SnapshotHeader header,
+                ReplicatedState.Snapshot state,
+                List<CompletableFuture<SnapshotMeta>> checkpoints);
+
+        /** Returns the members that formed the group. */
+        Membership founders();
+
+        /** Returns whether a peer is fetching the newest snapshot, which the next one would replace. */
+        boolean isSnapshotFetched();
+
+        /** Returns whether a peer is fetching or restoring a snapshot and will need the log after it. */
+        boolean isSnapshotServed();
+    }
+
+    /** @param position returns the applied position, or the zero position if the lane is ending */
+    StateCapture(ReplicaContext context, Host.Lane lane, ReplicatedState machine, Applier applier, SnapshotTrigger trigger, Events events, Supplier<LogPosition> position) {
+        this.context = context;
+        host = context.host();
+        callbacks = context.callbacks();
+        this.lane = lane;
+        this.machine = machine;
+        this.applier = applier;
+        this.trigger = trigger;
+        this.events = events;
+        this.position = position;
+    }
+
+    void applied(Entry entry) {
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) {
+            members = Optional.of(MembershipCodec.after(members(), entry.payload()));
+        }
+        trigger.applied(entry.index(), entry.size());
+    }
+
+    private Membership members() {
+        return members.orElseGet(events::founders);
+    }
+
+    /** Captures the state as soon as at least one entry is applied. */
+    void checkpoint(CompletableFuture<SnapshotMeta> future) {
+        checkpoints.add(future);
+        captureIfDue();
+    }
+
+    void captureIfDue() {
+        LogPosition applied = position.get();
+        if (applied.index() == 0) {
+            return;
+        }
+        boolean asked = !checkpoints.isEmpty();
+        boolean isServed = events.isSnapshotServed();
+        boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
+        boolean isOverdue = trigger.isOverdue();
+        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, host.nanoTime())) {
+            if (isServed && isOverdue) {
+                LOG.warn(
+                        "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
+                                + "needs another one; if this repeats, raise catchUpBytesMax",
+                        context.name());
+            }
+            capture(applied);
+        }
+        armInterval();
+    }
+
+    /**
+     * Starts the timer for the next snapshot. The timer holds only a weak reference, so that it does not keep the state
+     * machine of a closed replica in memory.
+     */
+    private void armInterval() {
+        long now = host.nanoTime();
+        boolean asked = !checkpoints.isEmpty();
+        long left = asked ? SnapshotTrigger.LOOK_AGAIN_NANOS : trigger.intervalLeftNanos(now);
+        if (!(asked || trigger.isArmed()) || now + left >= timerAtNanos) {
+            return;
+        }
+        timerAtNanos = now + left;
+        WeakReference<StateCapture> self = new WeakReference<>(this);
+        lane.after(left, () -> {
+            StateCapture live = self.get();
+            if (live != null) {
+                live.timerAtNanos = Long.MAX_VALUE;
+                live.captureIfDue();
+            }
+        });
+    }
+
+    /**
+     * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
+     * continues.
+     */
+    private void capture(LogPosition applied) {
+        List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
+        checkpoints.clear();
+        SnapshotHeader header;
+        ReplicatedState.Snapshot state;
+        try {
+            header = applier.capture().toBuilder().setLogBytes(trigger.bytes()).build();
+            state = machine.snapshot();
+        } catch (Throwable t) {
+            trigger.failed(host.nanoTime());
+            LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
+            waiting.forEach(future -> callbacks.fail(future, t));
+            return;
+        }
+        events.captured(applied, members(), trigger.kept(), header, state, waiting);
+    }
+
+    /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
+    void finished(Optional<SnapshotStore.Stored> durable) {
+        if (durable.isPresent()) {
+            trigger.finished(durable.get().length(), host.nanoTime());
+        } else {
+            trigger.failed(host.nanoTime());
+        }
+        captureIfDue();
+    }
+
+    void restore(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
+        try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
+            SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
+            if (header == null) {
+                throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
+            }
+            applier.restore(header, snapshot.meta().index());
+            SnapshotCodec.readState(
+                    header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
+            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
+        }
+        members = Optional.of(snapshot.meta().membership());
+    }
+
+    void refuseAll() {
+        checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
+        checkpoints.clear();
+    }
+}
