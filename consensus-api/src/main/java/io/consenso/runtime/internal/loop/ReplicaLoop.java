@@ -52,7 +52,6 @@ import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Entry;
-import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
@@ -64,7 +63,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +84,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private final ReplicaContext context;
     private final GroupSetup<M> setup;
     private final EngineFactory.Codec<M> codec;
-    private final Host.Lane lane;
+    private final LoopLane lane;
     private final ReplicaLog log;
     private final LocalRequests requests;
     private final FrameSender frames;
@@ -113,7 +111,6 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private final LogMemory memory;
     private final ReadAhead readAhead;
 
-    private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong framesDropped = new AtomicLong();
     private Optional<SnapshotMeta> restored;
     private Engine<M> engine;
@@ -126,12 +123,9 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private volatile Optional<Membership> founders;
     private volatile Progress progress;
-    private final Runnable running = this::run;
     private final Runnable halting = this::finishHalt;
-    private volatile boolean stopped;
     private volatile @Nullable Throwable fault;
     private boolean ended;
-    private long timerAtNanos = Long.MAX_VALUE;
     private long handedToApply;
     private boolean awaitsIdentity;
 
@@ -145,31 +139,23 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      * @param restored the snapshot that the state machine has restored
      * @throws IOException if the storage has damage that cannot be repaired
      */
-    public ReplicaLoop(
-            ReplicaContext context,
-            GroupSetup<M> setup,
-            ReplicaLog log,
-            LocalRequests requests,
-            FrameSender frames,
-            ApplyLane apply,
-            Snapshots snapshots,
-            Optional<SnapshotMeta> restored)
-            throws IOException {
-        this.context = context;
-        this.setup = setup;
-        this.log = log;
-        this.requests = requests;
-        this.frames = frames;
-        this.apply = apply;
-        this.snapshots = snapshots;
+    public ReplicaLoop(LoopParts<M> parts, Optional<SnapshotMeta> restored) throws IOException {
+        context = parts.context();
+        setup = parts.setup();
+        log = parts.log();
+        requests = parts.requests();
+        frames = parts.frames();
+        apply = parts.apply();
+        snapshots = parts.snapshots();
         this.restored = restored;
         codec = setup.engine().codec();
         notices = new CommitNotices<>(setup.engine(), frames);
-        lane = context.host().lightLane(context.name() + "-loop");
+        lane = parts.lane();
+        lane.drive(this::run);
         MemoryBudget budget = context.node().budget();
-        inbox = new Inbox(budget);
-        memory = new LogMemory(budget, log.tail(), this::wakeApart);
-        readAhead = new ReadAhead(log.tail(), context.host().lane(context.name() + "-read"), budget, this::wakeApart);
+        inbox = lane.inbox();
+        memory = new LogMemory(budget, log.tail(), lane::wakeApart);
+        readAhead = new ReadAhead(log.tail(), context.host().lane(context.name() + "-read"), budget, lane::wakeApart);
         founders = log.stored().founders();
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
@@ -180,8 +166,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 members.orElse(Membership.of(List.of(context.self()))));
         engine = new IdleEngine<>(progress);
         ordering = new Ordering(context, requests, apply.replication().newEntryMaker(this::execute));
-        forwarder = new Forwarder(context, requests, this::wakeApart);
-        demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), this::wakeApart);
+        forwarder = new Forwarder(context, requests, lane::wakeApart);
+        demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), lane::wakeApart);
         supplier = new SnapshotSupplier(context, setup, frames, apply, demand);
         damage = new StoredDamage(context, setup, log, snapshots.store());
         space = new DiskSpace(context, setup.engine());
@@ -219,7 +205,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void beginRepair(StoredDamage.Peers peers) {
         Repair.Parts tools =
-                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, this::wakeApart);
+                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, lane::wakeApart);
         Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
@@ -248,7 +234,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         } else if (repair == null) {
             beginRepair(peers);
         }
-        wake();
+        lane.wake();
     }
 
     /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
@@ -276,7 +262,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
     public Progress progress() {
         Progress last = progress;
-        if (!stopped) {
+        if (!lane.isStopped()) {
             return last;
         }
         Role role = last.role() == Role.LEADER || last.role() == Role.CANDIDATE ? Role.FOLLOWER : last.role();
@@ -305,7 +291,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Reports that the apply lane cannot read a committed entry. Any thread. */
     public void unreadable(UncheckedIOException cause) {
-        input(() -> {
+        lane.submit(() -> {
             // A repair may have replaced the entry in the meantime.
             if (repair == null) {
                 throw cause;
@@ -324,13 +310,13 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
     public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
         transfer.request(to, future, deadlineNanos);
-        wake();
+        lane.wake();
     }
 
     /** Changes the members of the group. Throws if this replica has stopped. Any thread. */
     public void changeMembership(MembershipRequests.Request request) {
         changes.add(request);
-        wake();
+        lane.wake();
     }
 
     /**
@@ -339,33 +325,16 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      */
     public CompletableFuture<Void> resign() {
         CompletableFuture<Void> resigned = transfer.resign();
-        wake();
+        lane.wake();
         return resigned;
-    }
-
-    /** Schedules a run of the loop. Any thread. */
-    public void wake() {
-        if (!stopped && scheduled.compareAndSet(false, true)) {
-            lane.execute(running);
-        }
-    }
-
-    /**
-     * Schedules a run of the loop, but never on the calling thread. For example, a thread of the application may
-     * propose further commands. These share a batch while another thread wakes up.
-     */
-    public void wakeApart() {
-        if (!stopped && scheduled.compareAndSet(false, true)) {
-            lane.defer(running);
-        }
     }
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         context.node().addresses().received(from);
         if (inbox.addFrame(frame, () -> receive(from, frame))) {
-            wake();
-        } else if (!stopped) {
+            lane.wake();
+        } else if (!lane.isStopped()) {
             framesDropped.incrementAndGet();
         }
     }
@@ -390,7 +359,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 release.run();
             }
         });
-        wake();
+        lane.wake();
     }
 
     /** Counts a frame for which there was no room. Any thread. */
@@ -412,18 +381,18 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
     @Override
     public void onConnect(PeerId peer) {
-        if (!stopped && formation.invitations().awaitsReplies()) {
+        if (!lane.isStopped() && formation.invitations().awaitsReplies()) {
             inbox.add(() -> formation.invitations().onConnect(peer));
-            wakeApart();
+            lane.wakeApart();
         }
     }
 
     /** Leaves the work to another thread, because the transport reports to all groups before it continues. */
     @Override
     public void onDisconnect(PeerId peer) {
-        if (!stopped) {
+        if (!lane.isStopped()) {
             inbox.add(() -> disconnected(peer));
-            wakeApart();
+            lane.wakeApart();
         }
     }
 
@@ -445,11 +414,11 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
-        input(() -> engine.snapshotTaken(meta, compactTo));
+        lane.submit(() -> engine.snapshotTaken(meta, compactTo));
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {
-        input(() -> {
+        lane.submit(() -> {
             handedToApply = Math.max(handedToApply, meta.index());
             snapshots.transfer().restored();
             engine.snapshotInstalled(meta);
@@ -458,23 +427,23 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
     public void snapshotLost() {
-        input(snapshots.transfer()::lost);
+        lane.submit(snapshots.transfer()::lost);
     }
 
     public void fetchFailed(Progress.Fetch fetch) {
-        input(() -> engine.fetchFailed(fetch));
+        lane.submit(() -> engine.fetchFailed(fetch));
     }
 
     /** Stops the replica permanently because of a fault. All waiting requests fail. Any thread. */
     public void halt(Throwable cause) {
-        if (stopped) {
+        if (lane.isStopped()) {
             return;
         }
         // Set this before anything that may throw: after a lost write or a broken invariant, the engine must not be
         // called again.
-        stopped = true;
+        lane.stop();
         fault = cause;
-        lane.execute(halting);
+        lane.lane().execute(halting);
     }
 
     /**
@@ -483,7 +452,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      */
     private void writeFailed(Throwable cause) {
         if (cause instanceof IOException) {
-            lane.after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
+            lane.lane().after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
             var unused = resign().thenRun(() -> halt(cause));
         } else {
             halt(cause);
@@ -504,18 +473,18 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Stops the replica for {@code Replica.close()} and ends the lane. */
     public void close() {
-        lane.execute(() -> {
+        lane.lane().execute(() -> {
             if (!ended) {
                 end(ReplicaContext.closedFault());
                 tellPeers();
             }
         });
-        lane.close();
+        lane.lane().close();
         readAhead.close();
     }
 
     private void end(ConsensusException.Halted reason) {
-        stopped = true;
+        lane.stop();
         ended = true;
         context.transport().unsubscribe(context.group());
         inbox.close();
@@ -535,26 +504,15 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void tellPeers() {
         if (formation.isMember()) {
-            stops.stopped(progress, lane);
+            stops.stopped(progress, lane.lane());
         }
     }
 
     private void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
-        apply.execute(atIndex, work, prepared -> input(() -> whenExecuted.accept(prepared)));
-    }
-
-    private void input(Inbox.Input input) {
-        if (!stopped) {
-            inbox.add(input);
-            wake();
-        }
+        apply.execute(atIndex, work, prepared -> lane.submit(() -> whenExecuted.accept(prepared)));
     }
 
     private void run() {
-        scheduled.set(false);
-        if (stopped) {
-            return;
-        }
         try {
             endRepair();
             takeInputs();
@@ -589,10 +547,6 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             repairOrHalt(e);
         } catch (Throwable t) {
             halt(t);
-            return;
-        }
-        if (!inbox.isEmpty()) {
-            wake();
         }
     }
 
@@ -715,7 +669,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         // A leader handles the answers of its followers while it writes.
         log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
             frames.send(promises);
-            input(() -> persisted(ready.batch(), count, engineWrote));
+            lane.submit(() -> persisted(ready.batch(), count, engineWrote));
         });
     }
 
@@ -736,7 +690,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             identity.mayBeLost();
             inheritedTo = log.tail().lastIndex();
             if (progress.leader().isPresent()) {
-                wake();
+                lane.wake();
             }
         }
         if (!progress.refused().isEmpty()) {
@@ -747,7 +701,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 && mayPropose()
                 && !memory.isWaiting()
                 && !log.tail().isFullWith(0)) {
-            wake();
+            lane.wake();
         }
         requests.remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, now);
@@ -783,7 +737,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private void expireRequests(long now) {
         if (requests.proposals().expire(now, progress.leader())) {
             forwarder.commandExpired();
-            wake();
+            lane.wake();
         }
         if (requests.reads().expire(now, progress.leader())) {
             apply.dropLate(now);
@@ -813,16 +767,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt =
                 Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock.slowdown()), changesAt));
-        if (wakeAt < timerAtNanos) {
-            timerAtNanos = wakeAt;
-            lane.after(Math.max(0, wakeAt - now), () -> {
-                // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
-                if (wakeAt == timerAtNanos) {
-                    timerAtNanos = Long.MAX_VALUE;
-                    wake();
-                }
-            });
-        }
+        lane.wakeAt(wakeAt, now);
     }
 
     private void receive(PeerId from, Bytes frame) {

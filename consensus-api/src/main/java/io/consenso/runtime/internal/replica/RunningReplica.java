@@ -26,6 +26,8 @@ import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StartChecks;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.loop.LoopLane;
+import io.consenso.runtime.internal.loop.LoopParts;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.node.CloseWait;
@@ -68,6 +70,7 @@ public final class RunningReplica implements ServedReplica {
     private final ReplicaContext context;
     private final String engine;
     private final boolean isWitness;
+    private final LoopLane lane;
     private final ReplicaLog log;
     private final LocalRequests requests;
     private final ApplyLane apply;
@@ -97,6 +100,7 @@ public final class RunningReplica implements ServedReplica {
                 options.cacheBytes(),
                 options.unsyncedBytesMax(),
                 context.node().cachedBytes());
+        lane = new LoopLane(context);
         requests = new LocalRequests(context, this::wake);
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, context.self(), setup.founders(), context.host().nanoTime());
@@ -116,7 +120,7 @@ public final class RunningReplica implements ServedReplica {
             snapshots = Snapshots.of(context, isWitness, store, frames, new FromSnapshots());
             log = new ReplicaLog(context, state, tail);
             loop = new ReplicaLoop<>(
-                    context, setup, log, requests, frames, apply, snapshots, newest.map(SnapshotStore.Stored::meta));
+                    new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots), newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
             // The restored sessions draw from the budget.
             apply.close();
@@ -128,7 +132,7 @@ public final class RunningReplica implements ServedReplica {
                 ? Optional.of(new ClientServer(context, this, loop, requests.remote(), snapshots.server()))
                 : Optional.empty();
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
-        loop.wake();
+        lane.wake();
     }
 
     private Optional<SnapshotStore.Stored> restoreUnlessDamaged(
@@ -367,8 +371,8 @@ public final class RunningReplica implements ServedReplica {
 
     private void wake(LocalRequests.Wake wake) {
         switch (wake) {
-            case NOW -> loop.wake();
-            case SOON -> loop.wakeApart();
+            case NOW -> lane.wake();
+            case SOON -> lane.wakeApart();
             case NONE -> {}
         }
     }
@@ -411,7 +415,7 @@ public final class RunningReplica implements ServedReplica {
     private final class FromApply implements ApplyLane.Events {
         @Override
         public void wake() {
-            loop.wake();
+            lane.wake();
         }
 
         @Override
