@@ -15,8 +15,8 @@ final class TimerMutants {
                 mutant(
                         "stop-not-told",
                         "A replica that halts or closes tells its peers.",
-                        "ReplicaLoop",
-                        "stops.stopped(progress, lane);",
+                        "Pacing",
+                        "stops.stopped(last, lane);",
                         "",
                         "SlowClockTest#aHaltedLeaderIsReplacedWithinTwoElectionTimeouts"),
                 mutant(

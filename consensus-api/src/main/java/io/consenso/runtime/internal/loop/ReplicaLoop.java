@@ -99,11 +99,9 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private final VersionAgreement versions;
     private final IdentityProposal identity;
     private final MembershipRequests changes;
-    private final EngineClock clock;
-    private final Sleep sleep;
     private final DiskSpace space;
     private final DiskLag lag;
-    private final StopNotices stops;
+    private final Pacing pacing;
     private final SnapshotDemand demand;
     private final SnapshotSupplier supplier;
     private final StoredDamage damage;
@@ -180,15 +178,9 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         changes = new MembershipRequests(context, log.stored(), formation.invitations(), setup.engine(), versions, apply::version);
         long timeout = setup.engine().electionTimeout().toNanos();
         lag = new DiskLag(log, timeout);
-        stops = new StopNotices(context.self(), frames, timeout);
-        boolean mayPause = setup.engine().mayPause();
-        int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
-        long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
-        long now = context.host().nanoTime();
-        clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
-        sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
+        pacing = new Pacing(parts);
         beginAtStart();
-        clock.start(now);
+        pacing.start(context.host().nanoTime());
     }
 
     private void beginAtStart() throws IOException {
@@ -250,7 +242,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                             log.stored().engine(),
                             readAhead,
                             context.host().random(),
-                            clock.time(context.host().nanoTime())));
+                            pacing.time(context.host().nanoTime())));
         }
     }
 
@@ -391,7 +383,10 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     @Override
     public void onDisconnect(PeerId peer) {
         if (!lane.isStopped()) {
-            inbox.add(() -> disconnected(peer));
+            inbox.add(() -> {
+                pacing.onDisconnect(peer, progress, context.host().nanoTime());
+                disconnected(peer);
+            });
             lane.wakeApart();
         }
     }
@@ -399,12 +394,6 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private void disconnected(PeerId peer) {
         versions.disconnected(peer);
         space.disconnected(peer);
-        // The transport also reports the nodes of other groups.
-        if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
-            long now = context.host().nanoTime();
-            sleep.onDisconnect(peer, progress, now);
-            clock.disconnected(peer, now);
-        }
         engine.disconnected(peer);
     }
 
@@ -491,7 +480,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         ordering.clear();
         memory.close();
         readAhead.stop();
-        clock.stop(context.host().nanoTime());
+        pacing.stop(context.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
         announce(progress, progress());
@@ -504,7 +493,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void tellPeers() {
         if (formation.isMember()) {
-            stops.stopped(progress, lane.lane());
+            pacing.tellPeers(progress, lane.lane());
         }
     }
 
@@ -518,7 +507,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             takeInputs();
             readAhead.beginRun();
             long now = context.host().nanoTime();
-            engine.tick(clock.time(now));
+            engine.tick(pacing.time(now));
             inbox.runTaken();
             lag.report(engine, now);
             demand.serveStorage(engine, handedToApply);
@@ -619,30 +608,26 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         log.stored().raise(apply.version());
         log.stored().identify(context.identity().groupId());
         Log.Batch change = log.append(ready);
-        if (sleep.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
-            // The frames that wake the followers must report the speed.
-            sleep.end(now);
-        }
-        if (!changes.isIdle()) {
-            clock.speedUp(now);
+        if (pacing.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
+            pacing.wakeLeader(now);
         }
         long lastIndex = log.tail().lastIndex();
-        clock.follow(ready, lastIndex, stops.hasLeader(ready.progress()), now);
+        pacing.chooseSpeed(ready, lastIndex, !changes.isIdle(), now);
         sendNow(ready.sendNow(), now);
         write(ready, change);
         Progress before = progress;
         progress = ready.progress();
         follow(before, ready, now);
         expireRequests(now);
-        long sleepAt = sleep.follow(progress, isIdle(), isMember(), now);
-        if (sleep.isAsleep()) {
+        long sleepAt = pacing.settle(progress, isIdle(), isMember(), now);
+        if (pacing.isAsleep()) {
             log.tail().release();
         } else {
             memory.applied(apply.applied().index());
         }
         memory.settle();
         long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.invitations().introduce(now));
-        armTimer(Math.min(Math.min(clock.wakeAt(), sleepAt), Math.min(checkAt, transfer.wakeAt())), now);
+        armTimer(Math.min(sleepAt, Math.min(checkAt, transfer.wakeAt())), now);
         isProcessing = false;
     }
 
@@ -652,14 +637,14 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             notices.endSeries();
         }
         notices.send(
-                messages, frames.prepare(messages, codec, log.durableCount(), space.flags(), clock.slowdown()), now);
+                messages, frames.prepare(messages, codec, log.durableCount(), space.flags(), pacing.slowdown()), now);
     }
 
     /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
     private void write(Ready<M> ready, Log.Batch change) {
         long count = log.writeCount();
         List<FrameSender.Prepared> promises = new ArrayList<>(
-                frames.prepare(ready.sendAfterPersist(), codec, count, space.flags(), clock.slowdown()));
+                frames.prepare(ready.sendAfterPersist(), codec, count, space.flags(), pacing.slowdown()));
         promises.addAll(formation.introductions().takeReplies());
         if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
             frames.send(promises);
@@ -682,7 +667,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void follow(Progress before, Ready<M> ready, long now) {
         announce(before, progress);
-        stops.follow(before, progress);
+        pacing.follow(before, progress);
         if (!before.leader().equals(progress.leader()) || before.epoch() != progress.epoch()) {
             ordering.leaderChanged();
             forwarder.leaderChanged();
@@ -766,7 +751,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty() && !awaitsIdentity;
         long changesAt = isSteady ? Long.MAX_VALUE : now + CHANGE_CHECK_NANOS;
         long wakeAt =
-                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, clock.slowdown()), changesAt));
+                Math.min(Math.min(wakeIfIdleAt, notices.wakeAt()), Math.min(requests.wakeAt(now, pacing.slowdown()), changesAt));
         lane.wakeAt(wakeAt, now);
     }
 
@@ -813,18 +798,18 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         Bytes content = envelope.content();
         long now = context.host().nanoTime();
         if (StopNotices.isNotice(envelope)) {
-            onStopNotice(from, logEnd(content), now);
+            if (pacing.onStopNotice(from, logEnd(content), progress, now)) {
+                disconnected(from);
+            }
             return;
         }
-        sleep.onFrame(from, envelope.kind(), progress, now);
-        clock.heard(from, now);
+        pacing.onFrame(from, envelope, progress, now);
         switch (envelope.kind()) {
             case ENGINE -> {
                 log.stored()
                         .counts()
                         .heard(from, envelope.storageId(), envelope.disks().ownCount());
                 space.heard(from, envelope.disks().space());
-                clock.reported(from, envelope.slowdown(), now);
                 log.stored().peers().heardRemoved(from, envelope.storageId());
                 receive(from, codec.decode(content));
             }
@@ -852,11 +837,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
                 beginIfMember();
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
-            case SLEEP -> {
-                boolean maySleep = isIdle() && stops.hasLeader(progress);
-                sleep.onRequest(from, logEnd(content), progress, log.tail().lastIndex(), maySleep, now);
-            }
-            case ASLEEP -> sleep.onAnswer(from, logEnd(content), progress);
+            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), isIdle(), now);
+            case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }
@@ -878,15 +860,6 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             snapshots.transfer().afterChunks(release);
         } else if (repair != null) {
             repair.onAnswer(from, chunk.header());
-        }
-    }
-
-    private void onStopNotice(PeerId from, LogEnd notice, long now) {
-        if (stops.receive(from, notice, progress)) {
-            disconnected(from);
-            if (notice.getEpoch() >= progress.epoch()) {
-                clock.electAtFullSpeed(now);
-            }
         }
     }
 

@@ -1,0 +1,125 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.PeerId;
+import io.consenso.engine.Progress;
+import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.spi.Host;
+import java.util.Optional;
+
+/**
+ * Decides how fast the time of the engine passes: not at all while the group sleeps, and slowly while many groups are
+ * awake. Joins {@link Sleep}, {@link EngineClock} and {@link StopNotices} for the loop. Loop lane only.
+ */
+final class Pacing {
+    private final EngineClock clock;
+    private final Sleep sleep;
+    private final StopNotices stops;
+
+    Pacing(LoopParts<?> parts) {
+        ReplicaContext context = parts.context();
+        long timeout = parts.timeoutNanos();
+        boolean mayPause = parts.setup().engine().mayPause();
+        int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
+        long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
+        long now = context.host().nanoTime();
+        stops = new StopNotices(context.self(), parts.frames(), timeout);
+        clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
+        sleep = new Sleep(context.self(), parts.frames(), clock, sleepAfter, timeout, now);
+    }
+
+    void start(long nowNanos) {
+        clock.start(nowNanos);
+    }
+
+    void stop(long nowNanos) {
+        clock.stop(nowNanos);
+    }
+
+    /** Tells the members that this replica has stopped. */
+    void tellPeers(Progress last, Host.Lane lane) {
+        stops.stopped(last, lane);
+    }
+
+    /** Returns the time of the engine. */
+    long time(long nowNanos) {
+        return clock.time(nowNanos);
+    }
+
+    int slowdown() {
+        return clock.slowdown();
+    }
+
+    boolean isAsleep() {
+        return sleep.isAsleep();
+    }
+
+    /** Records a frame other than a stop notice. */
+    void onFrame(PeerId from, Envelope envelope, Progress progress, long nowNanos) {
+        sleep.onFrame(from, envelope.kind(), progress, nowNanos);
+        clock.heard(from, nowNanos);
+        if (envelope.kind() == Envelope.Kind.ENGINE) {
+            clock.reported(from, envelope.slowdown(), nowNanos);
+        }
+    }
+
+    void onSleepRequest(PeerId from, LogEnd end, Progress progress, long lastIndex, boolean isIdle, long nowNanos) {
+        sleep.onRequest(from, end, progress, lastIndex, isIdle && stops.hasLeader(progress), nowNanos);
+    }
+
+    void onAsleep(PeerId from, LogEnd end, Progress progress) {
+        sleep.onAnswer(from, end, progress);
+    }
+
+    /** Returns whether the sender counts as disconnected. */
+    boolean onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
+        boolean hasStopped = stops.receive(from, notice, progress);
+        if (hasStopped) {
+            onDisconnect(from, progress, nowNanos);
+            if (notice.getEpoch() >= progress.epoch()) {
+                clock.electAtFullSpeed(nowNanos);
+            }
+        }
+        return hasStopped;
+    }
+
+    void onDisconnect(PeerId peer, Progress progress, long nowNanos) {
+        // The transport also reports the nodes of other groups.
+        if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
+            sleep.onDisconnect(peer, progress, nowNanos);
+            clock.disconnected(peer, nowNanos);
+        }
+    }
+
+    /** Wakes a leader that has work. Call it before {@link #chooseSpeed}: its next frames must report the speed. */
+    void wakeLeader(long nowNanos) {
+        sleep.end(nowNanos);
+    }
+
+    /**
+     * Chooses the speed after a poll, before its messages are sent.
+     *
+     * @param isUrgent whether the application waits for a change of the members
+     */
+    void chooseSpeed(Ready<?> ready, long lastIndex, boolean isUrgent, long nowNanos) {
+        if (isUrgent) {
+            clock.speedUp(nowNanos);
+        }
+        clock.follow(ready, lastIndex, stops.hasLeader(ready.progress()), nowNanos);
+    }
+
+    /** Tells the members if this leader has stepped down. */
+    void follow(Progress before, Progress after) {
+        stops.follow(before, after);
+    }
+
+    /** Falls asleep or wakes up at the end of a run. Returns when the loop must run again. */
+    long settle(Progress progress, boolean isIdle, boolean isMember, long nowNanos) {
+        long sleepAt = sleep.follow(progress, isIdle, isMember, nowNanos);
+        return Math.min(clock.wakeAt(), sleepAt);
+    }
+}
