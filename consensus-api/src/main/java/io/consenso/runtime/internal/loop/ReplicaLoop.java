@@ -11,7 +11,6 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Version;
-import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
@@ -29,11 +28,9 @@ import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.member.VersionAgreement;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.IdleEngine;
-import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.SnapshotSearch;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
-import io.consenso.runtime.internal.repair.StoredDamage;
 import io.consenso.runtime.internal.request.Forwarder;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
@@ -102,29 +99,21 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private final DiskSpace space;
     private final DiskLag lag;
     private final Pacing pacing;
+    private final CurrentEngine<M> current;
     private final SnapshotDemand demand;
     private final SnapshotSupplier supplier;
-    private final StoredDamage damage;
     private final Inbox inbox;
     private final LogMemory memory;
     private final ReadAhead readAhead;
 
     private final AtomicLong framesDropped = new AtomicLong();
-    private Optional<SnapshotMeta> restored;
-    private Engine<M> engine;
-
-    /** The engine while damage is repaired. */
-    private volatile @Nullable Repair<M> repair;
 
     /** Whether the result of a poll is only partly processed. */
     private boolean isProcessing;
 
-    private volatile Optional<Membership> founders;
-    private volatile Progress progress;
     private final Runnable halting = this::finishHalt;
     private volatile @Nullable Throwable fault;
     private boolean ended;
-    private long handedToApply;
     private boolean awaitsIdentity;
 
     /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
@@ -145,7 +134,6 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         frames = parts.frames();
         apply = parts.apply();
         snapshots = parts.snapshots();
-        this.restored = restored;
         codec = setup.engine().codec();
         notices = new CommitNotices<>(setup.engine(), frames);
         lane = parts.lane();
@@ -154,111 +142,37 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         inbox = lane.inbox();
         memory = new LogMemory(budget, log.tail(), lane::wakeApart);
         readAhead = new ReadAhead(log.tail(), context.host().lane(context.name() + "-read"), budget, lane::wakeApart);
-        founders = log.stored().founders();
-        Optional<Membership> members =
-                restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
-        progress = IdleEngine.progress(
-                setup.isWitness() ? Role.WITNESS : members.isPresent() ? Role.FOLLOWER : Role.LEARNER,
-                0,
-                restored.map(SnapshotMeta::index).orElse(0L),
-                members.orElse(Membership.of(List.of(context.self()))));
-        engine = new IdleEngine<>(progress);
         ordering = new Ordering(context, requests, apply.replication().newEntryMaker(this::execute));
         forwarder = new Forwarder(context, requests, lane::wakeApart);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), log.tail(), lane::wakeApart);
         supplier = new SnapshotSupplier(context, setup, frames, apply, demand);
-        damage = new StoredDamage(context, setup, log, snapshots.store());
         space = new DiskSpace(context, setup.engine());
         transfer = new LeadershipTransfer(context, space);
         formation = new GroupFormation(context, setup, log.stored(), frames);
-        lostStorage = new LostStorage(context, log.stored(), formation, this::flush, peer -> engine.forgotten(peer));
-        members.ifPresent(formation::follow);
+        lostStorage = new LostStorage(context, log.stored(), formation, this::flush, this::forgotten);
         versions = new VersionAgreement(context.self(), context.version());
         identity = new IdentityProposal(context);
         changes = new MembershipRequests(context, log.stored(), formation.invitations(), setup.engine(), versions, apply::version);
         long timeout = setup.engine().electionTimeout().toNanos();
         lag = new DiskLag(log, timeout);
         pacing = new Pacing(parts);
-        beginAtStart();
+        current = new CurrentEngine<>(parts, formation, demand, pacing, readAhead, restored);
+        current.begin();
         pacing.start(context.host().nanoTime());
-    }
-
-    private void beginAtStart() throws IOException {
-        Optional<StoredDamage.Peers> peers = damage.atStart(restored);
-        try {
-            if (peers.isEmpty()) {
-                beginIfMember();
-            }
-        } catch (UncheckedIOException e) {
-            peers = Optional.of(damage.atStart(restored).orElseThrow(() -> e));
-        }
-        peers.ifPresent(this::beginRepair);
-    }
-
-    private void beginRepair(StoredDamage.Peers peers) {
-        Repair.Parts tools =
-                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, lane::wakeApart);
-        Repair<M> begun = new Repair<>(tools, peers, progress);
-        engine = begun;
-        repair = begun;
-    }
-
-    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
-    private void endRepair() {
-        if (repair != null && repair.isFinished()) {
-            LOG.warn("{}: has repaired its data", context.name());
-            restored = repair.snapshot();
-            handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
-            apply.resume();
-            engine = new IdleEngine<>(progress);
-            repair = null;
-            beginIfMember();
-        }
-    }
-
-    /** Repairs the log if a snapshot can replace the entry that cannot be read. Otherwise halts. */
-    private void repairOrHalt(UncheckedIOException cause) {
-        StoredDamage.Peers peers = damage.peersIn(progress.membership());
-        boolean isRepairable =
-                repair == null ? damage.isRepairable(apply.applied().index(), peers) : repair.coversNewDamage();
-        if (isProcessing || !damage.isInLog() || !isRepairable) {
-            halt(cause);
-        } else if (repair == null) {
-            beginRepair(peers);
-        }
-        lane.wake();
-    }
-
-    /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
-    private void beginIfMember() {
-        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
-            founders = log.stored().founders();
-            engine = setup.engine()
-                    .create(new EngineFactory.Boot(
-                            context.self(),
-                            log.stored()::isSelf,
-                            founders.orElseThrow(),
-                            restored,
-                            log.stored().engine(),
-                            readAhead,
-                            context.host().random(),
-                            pacing.time(context.host().nanoTime())));
-        }
-    }
-
-    /** Returns the members that formed the group, if this replica is a member. Any thread. */
-    public Optional<Membership> founders() {
-        return founders;
     }
 
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
     public Progress progress() {
-        Progress last = progress;
+        Progress last = current.progress();
         if (!lane.isStopped()) {
             return last;
         }
         Role role = last.role() == Role.LEADER || last.role() == Role.CANDIDATE ? Role.FOLLOWER : last.role();
         return IdleEngine.progress(role, last.epoch(), last.commitIndex(), last.membership());
+    }
+
+    public CurrentEngine<M> engine() {
+        return current;
     }
 
     public Optional<Throwable> fault() {
@@ -270,22 +184,11 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         return space.refusal();
     }
 
-    /** Returns whether this replica is a member, as far as it knows. Any thread. */
-    public boolean isMember() {
-        Membership members = progress.membership();
-        return founders.isPresent() && log.stored().peers().isListed() && !formation.removals().isRemovedAfter(members);
-    }
-
-    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
-    public Optional<String> repair() {
-        return Optional.ofNullable(repair).map(Repair::describe);
-    }
-
     /** Reports that the apply lane cannot read a committed entry. Any thread. */
     public void unreadable(UncheckedIOException cause) {
         lane.submit(() -> {
             // A repair may have replaced the entry in the meantime.
-            if (repair == null) {
+            if (!current.isRepairing()) {
                 throw cause;
             }
         });
@@ -339,7 +242,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         inbox.add(new Inbox.Input() {
             @Override
             public void run() throws MalformedFrameException {
-                if (progress.role() == Role.LEADER) {
+                if (current.progress().role() == Role.LEADER) {
                     ordering.addRemote(block, release);
                 } else {
                     discard();
@@ -384,7 +287,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     public void onDisconnect(PeerId peer) {
         if (!lane.isStopped()) {
             inbox.add(() -> {
-                pacing.onDisconnect(peer, progress, context.host().nanoTime());
+                pacing.onDisconnect(peer, current.progress(), context.host().nanoTime());
                 disconnected(peer);
             });
             lane.wakeApart();
@@ -394,7 +297,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private void disconnected(PeerId peer) {
         versions.disconnected(peer);
         space.disconnected(peer);
-        engine.disconnected(peer);
+        current.get().disconnected(peer);
     }
 
     /**
@@ -403,14 +306,14 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
-        lane.submit(() -> engine.snapshotTaken(meta, compactTo));
+        lane.submit(() -> current.get().snapshotTaken(meta, compactTo));
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {
         lane.submit(() -> {
-            handedToApply = Math.max(handedToApply, meta.index());
+            current.handToApply(meta.index());
             snapshots.transfer().restored();
-            engine.snapshotInstalled(meta);
+            current.get().snapshotInstalled(meta);
         });
     }
 
@@ -420,7 +323,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     public void fetchFailed(Progress.Fetch fetch) {
-        lane.submit(() -> engine.fetchFailed(fetch));
+        lane.submit(() -> current.get().fetchFailed(fetch));
     }
 
     /** Stops the replica permanently because of a fault. All waiting requests fail. Any thread. */
@@ -483,7 +386,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         pacing.stop(context.host().nanoTime());
         log.tail().close();
         snapshots.transfer().stop();
-        announce(progress, progress());
+        announce(current.progress(), progress());
         requests.proposals().close(reason);
         requests.reads().close(reason);
         requests.remote().endAll();
@@ -493,7 +396,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void tellPeers() {
         if (formation.isMember()) {
-            pacing.tellPeers(progress, lane.lane());
+            pacing.tellPeers(current.progress(), lane.lane());
         }
     }
 
@@ -503,37 +406,40 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void run() {
         try {
-            endRepair();
+            current.endRepair();
             takeInputs();
             readAhead.beginRun();
             long now = context.host().nanoTime();
-            engine.tick(pacing.time(now));
+            current.get().tick(pacing.time(now));
             inbox.runTaken();
-            lag.report(engine, now);
-            demand.serveStorage(engine, handedToApply);
+            lag.report(current.get(), now);
+            demand.serveStorage(current.get(), current.handedToApply());
             awaitsIdentity = false;
             if (mayPropose() && !log.tail().isFullWith(0)) {
                 awaitsIdentity = !proposeVersionAndIdentity();
                 if (!awaitsIdentity) {
                     proposeCommands(now);
                     for (long i = supplier.takeMissingEntries(log.tail().lastIndex()); i > 0; i--) {
-                        ordering.propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
+                        ordering.propose(current.get(), EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
                     }
                 }
-            } else if (progress.role() != Role.LEADER && !transfer.isResigning()) {
+            } else if (current.progress().role() != Role.LEADER && !transfer.isResigning()) {
                 // A replica that stops could not receive the answers.
-                forwarder.forward(progress.leader(), frames::send);
+                forwarder.forward(current.progress().leader(), frames::send);
             }
             if (knowsVersion()) {
-                changes.start(engine, progress);
+                changes.start(current.get(), current.progress());
             }
-            space.update(engine, progress, now);
-            transfer.start(engine, progress, now);
-            requests.reads().ask(engine, space.isEnoughEverywhere(), now);
-            process(engine.poll(), now);
+            space.update(current.get(), current.progress(), now);
+            transfer.start(current.get(), current.progress(), now);
+            requests.reads().ask(current.get(), space.isEnoughEverywhere(), now);
+            process(current.get().poll(), now);
             readAhead.endRun();
         } catch (UncheckedIOException e) {
-            repairOrHalt(e);
+            if (isProcessing || !current.tryRepair()) {
+                halt(e);
+            }
+            lane.wake();
         } catch (Throwable t) {
             halt(t);
         }
@@ -541,13 +447,13 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     private void proposeCommands(long now) throws MalformedFrameException {
         if (memory.reserveOrWait(ordering.nextBytes())) {
-            ordering.propose(engine, progress.commitIndex());
+            ordering.propose(current.get(), current.progress().commitIndex());
             return;
         }
         long longAgo = now - setup.engine().electionTimeout().toNanos();
         if (memory.mustProbe(context.node().log().isWritingSince(longAgo))) {
             ordering.propose(
-                    engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
+                    current.get(), EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
         }
     }
 
@@ -561,12 +467,12 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             return !isUrgent;
         }
         if (changes.isIdle() || isUrgent) {
-            Optional<Version> raised = versions.next(apply.version(), progress.membership());
+            Optional<Version> raised = versions.next(apply.version(), current.progress().membership());
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
                 long time = context.host().wallMillis();
-                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
+                ordering.propose(current.get(), EntryCodec.encode(setup.style(), version, logged, time));
             }
         }
         return true;
@@ -588,12 +494,16 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
 
     /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
     private boolean mayPropose() {
-        return progress.role() == Role.LEADER && progress.successor().isEmpty() && space.allowsCommands();
+        return current.progress().role() == Role.LEADER && current.progress().successor().isEmpty() && space.allowsCommands();
+    }
+
+    private void forgotten(PeerId peer) {
+        current.get().forgotten(peer);
     }
 
     /** Polls the engine and processes the result now. */
     private void flush() {
-        process(engine.poll(), context.host().nanoTime());
+        process(current.get().poll(), context.host().nanoTime());
     }
 
     private void process(Ready<M> polled, long now) {
@@ -601,32 +511,32 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         entryBytesReceived = 0;
         Membership members = polled.progress().membership();
         // The messages of this poll may be for new members.
-        Ready<M> ready = progress.membership().equals(members)
+        Ready<M> ready = current.progress().membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
         log.stored().peers().follow(ready.progress().role());
         log.stored().raise(apply.version());
         log.stored().identify(context.identity().groupId());
         Log.Batch change = log.append(ready);
-        if (pacing.isAsleep() && progress.role() == Role.LEADER && !isIdle()) {
+        if (pacing.isAsleep() && current.progress().role() == Role.LEADER && !isIdle()) {
             pacing.wakeLeader(now);
         }
         long lastIndex = log.tail().lastIndex();
         pacing.chooseSpeed(ready, lastIndex, !changes.isIdle(), now);
         sendNow(ready.sendNow(), now);
         write(ready, change);
-        Progress before = progress;
-        progress = ready.progress();
+        Progress before = current.progress();
+        current.polled(ready.progress());
         follow(before, ready, now);
         expireRequests(now);
-        long sleepAt = pacing.settle(progress, isIdle(), isMember(), now);
+        long sleepAt = pacing.settle(current.progress(), isIdle(), current.isMember(), now);
         if (pacing.isAsleep()) {
             log.tail().release();
         } else {
             memory.applied(apply.applied().index());
         }
         memory.settle();
-        long checkAt = Math.min(lag.follow(progress, lastIndex, now), formation.invitations().introduce(now));
+        long checkAt = Math.min(lag.follow(current.progress(), lastIndex, now), formation.invitations().introduce(now));
         armTimer(Math.min(sleepAt, Math.min(checkAt, transfer.wakeAt())), now);
         isProcessing = false;
     }
@@ -652,7 +562,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
         }
         boolean engineWrote = !ready.persist().isEmpty();
         // A leader handles the answers of its followers while it writes.
-        log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
+        log.write(change, current.progress().role() == Role.LEADER, this::writeFailed, () -> {
             frames.send(promises);
             lane.submit(() -> persisted(ready.batch(), count, engineWrote));
         });
@@ -661,50 +571,50 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     private void persisted(long batch, long count, boolean engineWrote) {
         log.persisted(batch, count);
         if (engineWrote) {
-            engine.persisted(batch);
+            current.get().persisted(batch);
         }
     }
 
     private void follow(Progress before, Ready<M> ready, long now) {
-        announce(before, progress);
-        pacing.follow(before, progress);
-        if (!before.leader().equals(progress.leader()) || before.epoch() != progress.epoch()) {
+        announce(before, current.progress());
+        pacing.follow(before, current.progress());
+        if (!before.leader().equals(current.progress().leader()) || before.epoch() != current.progress().epoch()) {
             ordering.leaderChanged();
             forwarder.leaderChanged();
             versions.leaderChanged();
             identity.mayBeLost();
             inheritedTo = log.tail().lastIndex();
-            if (progress.leader().isPresent()) {
+            if (current.progress().leader().isPresent()) {
                 lane.wake();
             }
         }
-        if (!progress.refused().isEmpty()) {
+        if (!current.progress().refused().isEmpty()) {
             versions.refused();
             identity.mayBeLost();
         }
-        if (ordering.follow(ready.persist().entries(), progress)
+        if (ordering.follow(ready.persist().entries(), current.progress())
                 && mayPropose()
                 && !memory.isWaiting()
                 && !log.tail().isFullWith(0)) {
             lane.wake();
         }
-        requests.remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
-        transfer.follow(progress, now);
-        changes.follow(progress, now);
-        if (progress.commitIndex() > handedToApply) {
-            handedToApply = progress.commitIndex();
-            apply.commit(handedToApply);
+        requests.remote().follow(current.progress().role() == Role.LEADER, space.refusal().isPresent());
+        transfer.follow(current.progress(), now);
+        changes.follow(current.progress(), now);
+        if (current.progress().commitIndex() > current.handedToApply()) {
+            current.handToApply(current.progress().commitIndex());
+            apply.commit(current.progress().commitIndex());
         }
-        for (Progress.ReadGrant grant : progress.reads()) {
+        for (Progress.ReadGrant grant : current.progress().reads()) {
             List<Reads.Read> granted = requests.reads().granted(grant);
             if (!granted.isEmpty()) {
                 apply.serve(grant.atIndex(), granted);
             }
         }
-        for (long refused : progress.readsRefused()) {
+        for (long refused : current.progress().readsRefused()) {
             requests.reads().refused(refused, now);
         }
-        snapshots.transfer().want(context.node().log().isFull() ? Optional.empty() : progress.fetch());
+        snapshots.transfer().want(context.node().log().isFull() ? Optional.empty() : current.progress().fetch());
     }
 
     private void announce(Progress before, Progress after) {
@@ -720,14 +630,14 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
     }
 
     private void expireRequests(long now) {
-        if (requests.proposals().expire(now, progress.leader())) {
+        if (requests.proposals().expire(now, current.progress().leader())) {
             forwarder.commandExpired();
             lane.wake();
         }
-        if (requests.reads().expire(now, progress.leader())) {
+        if (requests.reads().expire(now, current.progress().leader())) {
             apply.dropLate(now);
         }
-        forwarder.askForLost(now, progress.leader(), frames::send);
+        forwarder.askForLost(now, current.progress().leader(), frames::send);
     }
 
     /**
@@ -735,15 +645,15 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
      * what is committed.
      */
     private boolean isIdle() {
-        return repair == null
+        return !current.isRepairing()
                 && requests.isIdle()
                 && transfer.isIdle()
                 && changes.isIdle()
                 && space.refusal().isEmpty()
-                && (setup.isWitness() || progress.commitIndex() == log.tail().lastIndex())
-                && progress.successor().isEmpty()
-                && progress.fetch().isEmpty()
-                && progress.membership().change().isEmpty();
+                && (setup.isWitness() || current.progress().commitIndex() == log.tail().lastIndex())
+                && current.progress().successor().isEmpty()
+                && current.progress().fetch().isEmpty()
+                && current.progress().membership().change().isEmpty();
     }
 
     private void armTimer(long wakeIfIdleAt, long now) {
@@ -791,19 +701,19 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             }
             entryBytesReceived += bytes;
         }
-        engine.receive(from, message);
+        current.get().receive(from, message);
     }
 
     private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
         Bytes content = envelope.content();
         long now = context.host().nanoTime();
         if (StopNotices.isNotice(envelope)) {
-            if (pacing.onStopNotice(from, logEnd(content), progress, now)) {
+            if (pacing.onStopNotice(from, logEnd(content), current.progress(), now)) {
                 disconnected(from);
             }
             return;
         }
-        pacing.onFrame(from, envelope, progress, now);
+        pacing.onFrame(from, envelope, current.progress(), now);
         switch (envelope.kind()) {
             case ENGINE -> {
                 log.stored()
@@ -815,7 +725,7 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             }
             case FORWARD -> {
                 Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
-                if (progress.role() == Role.LEADER) {
+                if (current.progress().role() == Role.LEADER) {
                     notices.endSeries();
                     ordering.add(EntryCodec.fromProto(block.header(), block.rest()));
                 }
@@ -830,23 +740,23 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             case STORAGE_REPLACED -> lostStorage.onStorageReplaced(from, envelope.storageId(), introduction(content));
             case HELLO -> {
                 formation.onHello(from, envelope.storageId(), introduction(content));
-                beginIfMember();
+                current.beginIfMember();
             }
             case HELLO_CONFIRMED -> {
                 formation.onConfirmed(from, envelope.storageId(), introduction(content));
-                beginIfMember();
+                current.beginIfMember();
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
-            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), isIdle(), now);
-            case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
-            case WAKE -> formation.removals().tellIfRemoved(from, progress);
+            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), current.progress(), log.tail().lastIndex(), isIdle(), now);
+            case ASLEEP -> pacing.onAsleep(from, logEnd(content), current.progress());
+            case WAKE -> formation.removals().tellIfRemoved(from, current.progress());
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }
     }
 
     private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
         if (request.hasNeed()) {
-            supplier.onNeed(from, request.getNeed(), engine, progress.commitIndex());
+            supplier.onNeed(from, request.getNeed(), current.get(), current.progress().commitIndex());
         } else {
             inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
                     .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
@@ -858,8 +768,8 @@ public final class ReplicaLoop<M> implements Transport.Receiver {
             Runnable release = inbox.keepChunk(chunk.rest().length());
             snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
             snapshots.transfer().afterChunks(release);
-        } else if (repair != null) {
-            repair.onAnswer(from, chunk.header());
+        } else {
+            current.onSupply(from, chunk.header());
         }
     }
 

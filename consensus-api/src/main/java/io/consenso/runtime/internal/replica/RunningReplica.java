@@ -321,11 +321,11 @@ public final class RunningReplica implements ServedReplica {
     public Optional<String> damage() {
         return closed.get()
                 ? Optional.empty()
-                : loop.repair().or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
+                : loop.engine().repair().or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
     }
 
     private Optional<String> problem() {
-        Optional<String> repair = loop.repair();
+        Optional<String> repair = loop.engine().repair();
         long longAgo = context.host().nanoTime() - HANGING_NANOS;
         if (context.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
@@ -333,7 +333,7 @@ public final class RunningReplica implements ServedReplica {
             return Optional.of("the state machine or a callback hangs");
         } else if (repair.isPresent()) {
             return repair;
-        } else if (!loop.isMember()) {
+        } else if (!loop.engine().isMember()) {
             return Optional.of("not a member of the group");
         } else if (loop.progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
@@ -443,7 +443,7 @@ public final class RunningReplica implements ServedReplica {
 
         @Override
         public Membership founders() {
-            return loop.founders().orElseThrow();
+            return loop.engine().founders().orElseThrow();
         }
 
         @Override

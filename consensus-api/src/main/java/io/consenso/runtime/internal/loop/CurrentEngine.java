@@ -1,0 +1,202 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.ReadAhead;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.repair.IdleEngine;
+import io.consenso.runtime.internal.repair.Repair;
+import io.consenso.runtime.internal.repair.SnapshotDemand;
+import io.consenso.runtime.internal.repair.StoredDamage;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.spi.MalformedFrameException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the engine of a replica, and the state of the protocol after its last poll. The engine is idle until the replica
+ * is a member, and a {@link Repair} takes its place while data is damaged. Loop lane only, unless a method says otherwise.
+ *
+ * @param <M> the engine's message type
+ */
+public final class CurrentEngine<M> {
+    private static final Logger LOG = LoggerFactory.getLogger(CurrentEngine.class);
+
+    private final LoopParts<M> parts;
+    private final ReplicaContext context;
+    private final GroupSetup<M> setup;
+    private final ReplicaLog log;
+    private final ApplyLane apply;
+    private final GroupFormation formation;
+    private final SnapshotDemand demand;
+    private final Pacing pacing;
+    private final ReadAhead readAhead;
+    private final StoredDamage damage;
+
+    private Optional<SnapshotMeta> restored;
+    private Engine<M> engine;
+
+    /** The engine while damage is repaired. */
+    private volatile @Nullable Repair<M> repair;
+
+    private volatile Optional<Membership> founders;
+    private volatile Progress progress;
+
+    /** The last index that the apply lane was told to apply, or has restored. */
+    private long handedToApply;
+
+    /** @param restored the snapshot that the state machine has restored */
+    CurrentEngine(LoopParts<M> parts, GroupFormation formation, SnapshotDemand demand, Pacing pacing, ReadAhead readAhead, Optional<SnapshotMeta> restored) {
+        this.parts = parts;
+        context = parts.context();
+        setup = parts.setup();
+        log = parts.log();
+        apply = parts.apply();
+        this.formation = formation;
+        this.demand = demand;
+        this.pacing = pacing;
+        this.readAhead = readAhead;
+        this.restored = restored;
+        damage = new StoredDamage(context, setup, log, parts.snapshots().store());
+        founders = log.stored().founders();
+        Optional<Membership> members =
+                restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
+        progress = IdleEngine.progress(
+                setup.isWitness() ? Role.WITNESS : members.isPresent() ? Role.FOLLOWER : Role.LEARNER,
+                0,
+                restored.map(SnapshotMeta::index).orElse(0L),
+                members.orElse(Membership.of(List.of(context.self()))));
+        engine = new IdleEngine<>(progress);
+        members.ifPresent(formation::follow);
+    }
+
+    Engine<M> get() {
+        return engine;
+    }
+
+    /** Any thread. */
+    Progress progress() {
+        return progress;
+    }
+
+    void polled(Progress newest) {
+        progress = newest;
+    }
+
+    long handedToApply() {
+        return handedToApply;
+    }
+
+    /** Records that the apply lane gets, or has, the entries up to this index. */
+    void handToApply(long index) {
+        handedToApply = Math.max(handedToApply, index);
+    }
+
+    /** @throws IOException if the storage has damage that cannot be repaired */
+    void begin() throws IOException {
+        Optional<StoredDamage.Peers> peers = damage.atStart(restored);
+        try {
+            if (peers.isEmpty()) {
+                beginIfMember();
+            }
+        } catch (UncheckedIOException e) {
+            peers = Optional.of(damage.atStart(restored).orElseThrow(() -> e));
+        }
+        peers.ifPresent(this::beginRepair);
+    }
+
+    private void beginRepair(StoredDamage.Peers peers) {
+        Repair.Parts tools =
+                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
+        Repair<M> begun = new Repair<>(tools, peers, progress);
+        engine = begun;
+        repair = begun;
+    }
+
+    /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
+    void beginIfMember() {
+        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
+            founders = log.stored().founders();
+            engine = setup.engine()
+                    .create(new EngineFactory.Boot(
+                            context.self(),
+                            log.stored()::isSelf,
+                            founders.orElseThrow(),
+                            restored,
+                            log.stored().engine(),
+                            readAhead,
+                            context.host().random(),
+                            pacing.time(context.host().nanoTime())));
+        }
+    }
+
+    /** Returns the members that formed the group, if this replica is a member. Any thread. */
+    public Optional<Membership> founders() {
+        return founders;
+    }
+
+    /** Returns whether this replica is a member, as far as it knows. Any thread. */
+    public boolean isMember() {
+        Membership members = progress.membership();
+        return founders.isPresent() && log.stored().peers().isListed() && !formation.removals().isRemovedAfter(members);
+    }
+
+    /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
+    public Optional<String> repair() {
+        return Optional.ofNullable(repair).map(Repair::describe);
+    }
+
+    boolean isRepairing() {
+        return repair != null;
+    }
+
+    /** Passes on the answer of a peer that the repair has asked for a snapshot. */
+    void onSupply(PeerId from, SnapshotChunk answer) throws MalformedFrameException {
+        if (repair != null) {
+            repair.onAnswer(from, answer);
+        }
+    }
+
+    /** Begins or continues a repair after a read of the log has failed. Returns false if no snapshot can replace the entry. */
+    boolean tryRepair() {
+        StoredDamage.Peers peers = damage.peersIn(progress.membership());
+        boolean isRepairable =
+                repair == null ? damage.isRepairable(apply.applied().index(), peers) : repair.coversNewDamage();
+        if (!damage.isInLog() || !isRepairable) {
+            return false;
+        }
+        if (repair == null) {
+            beginRepair(peers);
+        }
+        return true;
+    }
+
+    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
+    void endRepair() {
+        if (repair != null && repair.isFinished()) {
+            LOG.warn("{}: has repaired its data", context.name());
+            restored = repair.snapshot();
+            handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
+            apply.resume();
+            engine = new IdleEngine<>(progress);
+            repair = null;
+            beginIfMember();
+        }
+    }
+}
