@@ -43,9 +43,9 @@ final class IdentityMutants {
                 mutant(
                         "command-before-the-history",
                         "The entry that begins a history precedes its commands.",
-                        "ReplicaLoop",
-                        "if (!awaitsIdentity) {",
-                        "if (true) {",
+                        "GroupEntries",
+                        "return !delaysCommands;",
+                        "return true;",
                         "GroupIdentityTest#noCommandOvertakesTheBeginningOfAHistory"),
                 mutant(
                         "identity-logged-for-an-older-build",

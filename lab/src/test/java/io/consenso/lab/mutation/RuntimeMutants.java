@@ -56,29 +56,21 @@ final class RuntimeMutants {
                 mutant(
                         "promises-sent-before-the-write",
                         "A message that depends on a write is sent after it.",
-                        "ReplicaLoop",
-                        "sendNow(ready.sendNow(), now);",
-                        "sendNow(ready.sendNow(), now); frames.send(frames.prepare(ready.sendAfterPersist(), codec, 0, space.flags(), clock.slowdown()));"),
+                        "ReadyExecutor",
+                        "sendNow(ready.sendNow(), nowNanos);",
+                        "sendNow(ready.sendNow(), nowNanos); frames.send(prepare(ready.sendAfterPersist(), 0));"),
                 mutant(
                         "promises-overtake-a-write-in-flight",
                         "A message without a write of its own waits for the writes in progress.",
-                        "ReplicaLoop",
+                        "ReadyExecutor",
                         "if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {",
                         "if (change.isEmpty()) {"),
                 mutant(
                         "write-reported-when-handed-over",
                         "A write is reported to the engine only when it is on disk.",
-                        "ReplicaLoop",
-                        """
-                        log.write(change, progress.role() == Role.LEADER, this::writeFailed, () -> {
-                            frames.send(promises);
-                            input(() -> persisted(ready.batch(), count, engineWrote));
-                        });
-                        """,
-                        """
-                        input(() -> persisted(ready.batch(), count, engineWrote));
-                        log.write(change, true, this::writeFailed, () -> frames.send(promises));
-                        """),
+                        "ReadyExecutor",
+                        "writeFailed, () -> { frames.send(promises); parts.lane().submit(() -> persisted(ready.batch(), count, engineWrote)); });",
+                        "writeFailed, () -> frames.send(promises)); parts.lane().submit(() -> persisted(ready.batch(), count, engineWrote));"),
                 mutant(
                         "log-lane-reports-before-it-writes",
                         "The log lane reports a write only after the sync.",
@@ -143,8 +135,8 @@ final class RuntimeMutants {
                         "applied-before-committed",
                         "Only committed entries are applied (3.5).",
                         "ReplicaLoop",
-                        "if (progress.commitIndex() > handedToApply) { handedToApply = progress.commitIndex();",
-                        "if (log.tail().lastIndex() > handedToApply) { handedToApply = log.tail().lastIndex();"),
+                        "if (progress.commitIndex() > current.handedToApply()) { current.handToApply(progress.commitIndex());",
+                        "if (tail.lastIndex() > current.handedToApply()) { current.handToApply(tail.lastIndex());"),
                 mutant(
                         "applied-index-off-after-a-restore",
                         "After a snapshot is restored, the next applied entry is the one after its end.",
@@ -393,8 +385,8 @@ final class RuntimeMutants {
                 mutant(
                         "wanted-snapshot-never-fetched",
                         "A replica that is too far behind fetches a snapshot.",
-                        "ReplicaLoop",
-                        "? Optional.empty() : progress.fetch()",
+                        "Operations",
+                        "? progress.fetch() : Optional.empty()",
                         "? Optional.empty() : Optional.empty()"),
                 mutant(
                         "lost-piece-never-asked-for-again",

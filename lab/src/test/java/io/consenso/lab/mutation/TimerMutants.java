@@ -36,8 +36,8 @@ final class TimerMutants {
                 mutant(
                         "stop-not-announced",
                         "Listeners learn that a halted replica does not lead.",
-                        "ReplicaLoop",
-                        "announce(progress, progress());",
+                        "LoopEnd",
+                        "context.callbacks().announce(wiring.current().progress(), progress());",
                         "",
                         "ReplicaRoleEventTest#aLeaderHalts"),
                 mutant(

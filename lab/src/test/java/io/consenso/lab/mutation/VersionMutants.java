@@ -22,8 +22,8 @@ final class VersionMutants {
                 mutant(
                         "version-of-a-lost-connection-counted",
                         "What a member has reported does not count after its connection has ended.",
-                        "ReplicaLoop",
-                        "versions.disconnected(peer);",
+                        "Operations",
+                        "groupEntries.versions().disconnected(peer);",
                         "",
                         "ReplicaVersionTest#theVersionDoesNotRiseWhileAMemberIsDown"),
                 mutant(

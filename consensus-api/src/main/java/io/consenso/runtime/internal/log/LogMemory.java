@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
+import io.consenso.spi.Entry;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
+import java.util.List;
 
 /**
  * Draws the entries of a {@link LogTail} from the budget. A run of the loop reserves memory before it lets the engine
@@ -21,6 +23,9 @@ public final class LogMemory {
     /** The unsynced entries, and what this run has reserved. The account holds more if a wait has ended. */
     private long claimed;
 
+    /** The size of the entries received since the last poll. {@link LogTail} does not count them yet. */
+    private long receivedBytes;
+
     private boolean isWaiting;
     private boolean isProbed;
 
@@ -33,12 +38,23 @@ public final class LogMemory {
         cacheBytesMax = budget.bytesMax(Use.CACHE);
     }
 
-    /** Reserves memory for received entries. Returns false if there is none. */
-    public boolean tryReserve(int entries, long entryBytes) {
-        long bytes = entryBytes + (long) entries * LogTail.ENTRY_COST_BYTES;
-        boolean isReserved = unsynced.tryAcquire(bytes);
-        claimed += isReserved ? bytes : 0;
-        return isReserved;
+    /**
+     * Reserves memory for the entries of a message. Returns false if there is none, or if too many bytes wait for the disk.
+     *
+     * @param requested entries that this replica has asked for; the engine limits them
+     */
+    public boolean tryReserve(List<Entry> entries, List<Entry> requested) {
+        if (entries.isEmpty() && requested.isEmpty()) {
+            return true;
+        }
+        long size = Entry.sizeOf(entries);
+        long bytes = size + Entry.sizeOf(requested) + (long) (entries.size() + requested.size()) * LogTail.ENTRY_COST_BYTES;
+        if ((size > 0 && tail.isFullWith(receivedBytes)) || !unsynced.tryAcquire(bytes)) {
+            return false;
+        }
+        claimed += bytes;
+        receivedBytes += size;
+        return true;
     }
 
     /** Reserves memory for new entries. If there is none, returns false, and wakes the loop when there is. */
@@ -72,6 +88,7 @@ public final class LogMemory {
     public void settle() {
         isProbed &= isWaiting;
         isWaiting = false;
+        receivedBytes = 0;
         long cached = tail.cachedBytes();
         long more = cached - cache.heldBytes();
         long stuck = 0;

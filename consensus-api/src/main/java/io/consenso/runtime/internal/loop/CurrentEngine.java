@@ -19,6 +19,7 @@ import io.consenso.runtime.internal.repair.IdleEngine;
 import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.StoredDamage;
+import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
@@ -160,6 +161,42 @@ public final class CurrentEngine<M> {
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
     public Optional<String> repair() {
         return Optional.ofNullable(repair).map(Repair::describe);
+    }
+
+    /** Reports that the apply lane cannot read a committed entry. Any thread. */
+    public void unreadable(UncheckedIOException cause) {
+        parts.lane().submit(() -> {
+            // A repair may have replaced the entry in the meantime.
+            if (repair == null) {
+                throw cause;
+            }
+        });
+    }
+
+    /**
+     * Allows the engine to compact the log. Keeps the entries after a snapshot that a peer is fetching or restoring.
+     * Snapshot lane.
+     */
+    public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
+        long compactTo = Math.min(kept.trailingFrom(), parts.snapshots().server().servedIndex(kept.servedFrom()));
+        parts.lane().submit(() -> engine.snapshotTaken(meta, compactTo));
+    }
+
+    public void snapshotInstalled(SnapshotMeta meta) {
+        parts.lane().submit(() -> {
+            handToApply(meta.index());
+            parts.snapshots().transfer().restored();
+            engine.snapshotInstalled(meta);
+        });
+    }
+
+    /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
+    public void snapshotLost() {
+        parts.lane().submit(parts.snapshots().transfer()::lost);
+    }
+
+    public void fetchFailed(Progress.Fetch fetch) {
+        parts.lane().submit(() -> engine.fetchFailed(fetch));
     }
 
     boolean isRepairing() {

@@ -86,6 +86,11 @@ final class DiskSpace {
         return !isRefusing && !disk.isFull();
     }
 
+    /** Returns whether a snapshot of a peer may be stored. */
+    boolean allowsFetch() {
+        return !disk.isFull();
+    }
+
     /** Returns whether a message with these entries must be dropped. */
     boolean drops(List<Entry> entries) {
         return disk.isFull()

@@ -7,12 +7,14 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.EntryMaker;
+import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
 import io.consenso.runtime.internal.request.Proposals;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.LengthPrefixed;
 import io.consenso.runtime.internal.wire.Work;
 import io.consenso.spi.Entry;
@@ -37,6 +39,8 @@ public final class Ordering {
     /** The objects of a waiting block, and the header of its frame. */
     public static final int BLOCK_COST_BYTES = 256;
 
+    private final LoopParts<?> parts;
+    private final LogMemory memory;
     private final ReplicaContext context;
     private final LocalRequests requests;
     private final Proposals proposals;
@@ -78,12 +82,15 @@ public final class Ordering {
     private long lastMillis;
     private long nextProposal = 1;
 
-    Ordering(ReplicaContext context, LocalRequests requests, EntryMaker entries) {
-        this.context = context;
-        this.requests = requests;
+    Ordering(LoopParts<?> parts, LogMemory memory) {
+        this.parts = parts;
+        this.memory = memory;
+        context = parts.context();
+        requests = parts.requests();
         proposals = requests.proposals();
         own = requests.session();
-        this.entries = entries;
+        entries = parts.apply().replication().newEntryMaker((atIndex, work, whenExecuted) -> parts.apply()
+                .execute(atIndex, work, prepared -> parts.lane().submit(() -> whenExecuted.accept(prepared))));
         random = context.host().random();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
@@ -188,7 +195,7 @@ public final class Ordering {
     }
 
     /** Returns about how many bytes of waiting commands {@link #propose(Engine, long)} would put into entries. */
-    long nextBytes() {
+    private long nextBytes() {
         int room = entries.isFree() ? ENTRIES_IN_FLIGHT_MAX - inFlight.size() - unaccepted.size() : 0;
         return room <= 0
                 ? 0
@@ -197,8 +204,21 @@ public final class Ordering {
                         (long) room * context.options().batchBytesMax());
     }
 
-    /** Proposes as many entries as may be in progress. */
-    void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
+    /** Proposes as many entries as may be in progress, if there is memory for them. */
+    void proposeCommands(Engine<?> engine, long commitIndex, long nowNanos) throws MalformedFrameException {
+        if (memory.reserveOrWait(nextBytes())) {
+            propose(engine, commitIndex);
+        } else if (memory.mustProbe(context.node().log().isWritingSince(nowNanos - parts.timeoutNanos()))) {
+            proposeEmpty(engine);
+        }
+    }
+
+    /** Proposes an entry without effect. */
+    void proposeEmpty(Engine<?> engine) {
+        propose(engine, EntryCodec.encode(parts.setup().style(), parts.apply().version(), Optional.empty(), 0));
+    }
+
+    private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
         unaccepted.replaceAll(refused -> proposal(refused.payload()));
         Optional<Bytes> payload = entries.completed();
         if (payload.isPresent()) {

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.ConsensusException;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
@@ -213,5 +214,18 @@ public final class Callbacks {
 
     private synchronized boolean hasWaiting() {
         return !waiting.isEmpty();
+    }
+
+    /** Tells the listeners what has changed. */
+    public void announce(Progress before, Progress after) {
+        if (before.role() != after.role() || before.epoch() != after.epoch()) {
+            tell(listener -> listener.onRole(after.role(), after.epoch()));
+        }
+        if (!before.leader().equals(after.leader()) || before.epoch() != after.epoch()) {
+            tell(listener -> listener.onLeader(after.leader(), after.epoch()));
+        }
+        if (!before.membership().equals(after.membership())) {
+            tell(listener -> listener.onMembership(after.membership()));
+        }
     }
 }

@@ -93,7 +93,7 @@ public final class ClientServer implements Transport.Receiver {
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         if (!tryReceive(from, frame)) {
-            loop.dropped();
+            loop.router().dropped();
         }
     }
 
@@ -106,7 +106,7 @@ public final class ClientServer implements Transport.Receiver {
         if (now - pausedAtNanos.computeIfAbsent(client, peer -> now) < PAUSE_NANOS_MAX) {
             return false;
         }
-        loop.dropped();
+        loop.router().dropped();
         return true;
     }
 
@@ -127,7 +127,7 @@ public final class ClientServer implements Transport.Receiver {
             pausedAtNanos.remove(from);
             order(from, frame, release.get());
         } catch (MalformedFrameException e) {
-            loop.droppedInvalid(from, e);
+            loop.router().droppedInvalid(from, e);
         }
         return true;
     }

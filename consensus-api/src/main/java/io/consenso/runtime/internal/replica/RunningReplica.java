@@ -126,8 +126,8 @@ public final class RunningReplica implements ServedReplica {
             apply.close();
             throw t;
         }
-        context.host().started(loop::halt);
-        context.transport().subscribe(context.group(), loop);
+        context.host().started(loop.end()::halt);
+        context.transport().subscribe(context.group(), loop.router());
         clients = options.servesClients()
                 ? Optional.of(new ClientServer(context, this, loop, requests.remote(), snapshots.server()))
                 : Optional.empty();
@@ -222,7 +222,7 @@ public final class RunningReplica implements ServedReplica {
     public CompletableFuture<Void> transferLeadership(PeerId to) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         try {
-            loop.transferLeadership(to, future, deadline());
+            loop.operations().transferLeadership(to, future, deadline());
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }
@@ -238,7 +238,7 @@ public final class RunningReplica implements ServedReplica {
             Membership requested, Optional<PeerId> returning, boolean isForced) {
         CompletableFuture<Membership> future = new CompletableFuture<>();
         try {
-            loop.changeMembership(new MembershipRequests.Request(requested, returning, isForced, future, deadline()));
+            loop.operations().changeMembership(new MembershipRequests.Request(requested, returning, isForced, future, deadline()));
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }
@@ -292,7 +292,7 @@ public final class RunningReplica implements ServedReplica {
                 apply.version(),
                 requests.count(),
                 log.tail().unsyncedBytes(),
-                loop.framesDropped(),
+                loop.router().framesDropped(),
                 log.latency(),
                 apply.latency(),
                 loop.fault());
@@ -349,9 +349,9 @@ public final class RunningReplica implements ServedReplica {
             return false;
         }
         long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
-        context.host().await(loop.resign(), left);
+        context.host().await(loop.operations().resign(), left);
         context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
-        loop.close();
+        loop.end().close();
         apply.close();
         snapshots.close();
         clients.ifPresent(ClientServer::close);
@@ -362,11 +362,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void resign() {
-        CompletableFuture<Void> unused = loop.resign();
+        CompletableFuture<Void> unused = loop.operations().resign();
     }
 
     public void snapshotNeeded() {
-        loop.demand().storageAsks();
+        loop.operations().demand().storageAsks();
     }
 
     private void wake(LocalRequests.Wake wake) {
@@ -399,15 +399,15 @@ public final class RunningReplica implements ServedReplica {
                     snapshots.store(),
                     snapshot,
                     meta -> {
-                        loop.snapshotInstalled(meta);
+                        loop.engine().snapshotInstalled(meta);
                         context.callbacks().tell(listener -> listener.onSnapshot(meta, true));
                     },
-                    loop::snapshotLost);
+                    loop.engine()::snapshotLost);
         }
 
         @Override
         public void fetchFailed(Progress.Fetch fetch) {
-            loop.fetchFailed(fetch);
+            loop.engine().fetchFailed(fetch);
         }
     }
 
@@ -435,7 +435,7 @@ public final class RunningReplica implements ServedReplica {
                             state,
                             checkpoints,
                             written -> {
-                                loop.snapshotTaken(written, kept);
+                                loop.engine().snapshotTaken(written, kept);
                                 context.callbacks().tell(listener -> listener.onSnapshot(written, false));
                             },
                             apply::captureFinished);
@@ -448,7 +448,7 @@ public final class RunningReplica implements ServedReplica {
 
         @Override
         public boolean isSnapshotFetched() {
-            return !loop.demand().isUrgent() && snapshots.server().isFetched();
+            return !loop.operations().demand().isUrgent() && snapshots.server().isFetched();
         }
 
         @Override
@@ -458,12 +458,12 @@ public final class RunningReplica implements ServedReplica {
 
         @Override
         public void unreadable(UncheckedIOException cause) {
-            loop.unreadable(cause);
+            loop.engine().unreadable(cause);
         }
 
         @Override
         public void fault(Throwable cause) {
-            loop.halt(cause);
+            loop.end().halt(cause);
         }
     }
 }

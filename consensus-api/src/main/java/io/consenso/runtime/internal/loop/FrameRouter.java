@@ -1,0 +1,242 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.member.LostStorage;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.repair.SnapshotSearch;
+import io.consenso.runtime.internal.repair.SnapshotSupplier;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.Block;
+import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.LogEnd;
+import io.consenso.runtime.proto.SnapshotChunk;
+import io.consenso.runtime.proto.SnapshotRequest;
+import io.consenso.runtime.proto.StorageMismatch;
+import io.consenso.spi.Entry;
+import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.Transport;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives the frames of the other members. Queues each one for the loop lane, checks it there, and passes it to the part
+ * that handles its kind.
+ *
+ * @param <M> the engine's message type
+ */
+public final class FrameRouter<M> implements Transport.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
+
+    private final ReplicaContext context;
+    private final LoopLane lane;
+    private final Inbox inbox;
+    private final ReplicaLog log;
+    private final Snapshots snapshots;
+    private final EngineFactory<M> protocol;
+    private final EngineFactory.Codec<M> codec;
+    private final CurrentEngine<M> current;
+    private final ReadyExecutor<M> executor;
+    private final Ordering ordering;
+    private final Operations operations;
+    private final Pacing pacing;
+    private final LogMemory memory;
+    private final GroupFormation formation;
+    private final LostStorage lostStorage;
+    private final SnapshotSupplier supplier;
+    private final AtomicLong framesDropped = new AtomicLong();
+
+    /** @param flush polls the engine and processes the result */
+    FrameRouter(LoopParts<M> parts, LoopWiring<M> wiring, ReadyExecutor<M> executor, Runnable flush) {
+        context = parts.context();
+        lane = parts.lane();
+        inbox = lane.inbox();
+        log = parts.log();
+        snapshots = parts.snapshots();
+        protocol = parts.setup().engine();
+        codec = protocol.codec();
+        current = wiring.current();
+        this.executor = executor;
+        ordering = wiring.ordering();
+        operations = wiring.operations();
+        pacing = wiring.pacing();
+        memory = wiring.memory();
+        formation = wiring.formation();
+        supplier = wiring.supplier();
+        lostStorage = new LostStorage(context, log.stored(), formation, flush, peer -> wiring.current().get().forgotten(peer));
+    }
+
+    @Override
+    public void onFrame(PeerId from, Bytes frame) {
+        context.node().addresses().received(from);
+        if (inbox.addFrame(frame, () -> receive(from, frame))) {
+            lane.wake();
+        } else if (!lane.isStopped()) {
+            framesDropped.incrementAndGet();
+        }
+    }
+
+    /** Wakes this replica only if it waits for a reply, because the transport reports to all groups. */
+    @Override
+    public void onConnect(PeerId peer) {
+        if (!lane.isStopped() && formation.invitations().awaitsReplies()) {
+            inbox.add(() -> formation.invitations().onConnect(peer));
+            lane.wakeApart();
+        }
+    }
+
+    /** Leaves the work to another thread, because the transport reports to all groups before it continues. */
+    @Override
+    public void onDisconnect(PeerId peer) {
+        if (!lane.isStopped()) {
+            inbox.add(() -> {
+                pacing.onDisconnect(peer, current.progress(), context.host().nanoTime());
+                disconnected(peer);
+            });
+            lane.wakeApart();
+        }
+    }
+
+    public long framesDropped() {
+        return framesDropped.get();
+    }
+
+    /** Counts a frame for which there was no room. Any thread. */
+    public void dropped() {
+        framesDropped.incrementAndGet();
+    }
+
+    /** Counts an invalid frame. Any thread. */
+    public void droppedInvalid(PeerId from, Exception reason) {
+        if (framesDropped.incrementAndGet() == 1) {
+            LOG.warn(
+                    "{}: dropped an invalid frame from {}; further ones are only counted: {}",
+                    context.name(),
+                    from,
+                    ForeignText.reason(reason));
+        }
+    }
+
+    private void receive(PeerId from, Bytes frame) {
+        try {
+            Envelope envelope = Envelope.parse(frame);
+            if (envelope.isFor(log.stored().storageId())) {
+                log.requireComplete(from, envelope.disks().seenCount());
+            }
+            if (formation.fence().accepts(from, envelope)) {
+                operations.heard(from, envelope);
+                dispatch(from, envelope);
+            }
+        } catch (MalformedFrameException e) {
+            droppedInvalid(from, e);
+        }
+    }
+
+    private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
+        Bytes content = envelope.content();
+        long now = context.host().nanoTime();
+        Progress progress = current.progress();
+        if (StopNotices.isNotice(envelope)) {
+            if (pacing.onStopNotice(from, logEnd(content), progress, now)) {
+                disconnected(from);
+            }
+            return;
+        }
+        pacing.onFrame(from, envelope, progress, now);
+        switch (envelope.kind()) {
+            case ENGINE -> onMessage(from, envelope);
+            case FORWARD -> {
+                Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
+                if (progress.role() == Role.LEADER) {
+                    executor.hurry();
+                    ordering.add(EntryCodec.fromProto(block.header(), block.rest()));
+                }
+            }
+            case SNAPSHOT_REQUEST ->
+                onSnapshotRequest(
+                        from, Headers.parse(content, SnapshotRequest.parser()).header());
+            case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
+            case STORAGE_MISMATCH ->
+                lostStorage.onStorageMismatch(
+                        from, Headers.parse(content, StorageMismatch.parser()).header());
+            case STORAGE_REPLACED -> lostStorage.onStorageReplaced(from, envelope.storageId(), introduction(content));
+            case HELLO -> {
+                formation.onHello(from, envelope.storageId(), introduction(content));
+                current.beginIfMember();
+            }
+            case HELLO_CONFIRMED -> {
+                formation.onConfirmed(from, envelope.storageId(), introduction(content));
+                current.beginIfMember();
+            }
+            case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
+            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(), now);
+            case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
+            case WAKE -> formation.removals().tellIfRemoved(from, progress);
+            case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    /**
+     * Passes a message to the engine. Drops messages with entries while there is no room for them, as if the network had
+     * lost them. The engines on both sides recover from that.
+     */
+    private void onMessage(PeerId from, Envelope envelope) throws MalformedFrameException {
+        log.stored().counts().heard(from, envelope.storageId(), envelope.disks().ownCount());
+        log.stored().peers().heardRemoved(from, envelope.storageId());
+        M message = codec.decode(envelope.content());
+        List<Entry> entries = protocol.entries(message);
+        List<Entry> requested = protocol.requestedEntries(message);
+        DiskSpace space = operations.space();
+        if (space.drops(entries) || space.drops(requested) || !memory.tryReserve(entries, requested)) {
+            dropped();
+        } else {
+            current.get().receive(from, message);
+        }
+    }
+
+    private void disconnected(PeerId peer) {
+        operations.disconnected(peer);
+        current.get().disconnected(peer);
+    }
+
+    private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
+        if (request.hasNeed()) {
+            supplier.onNeed(from, request.getNeed(), current.get(), current.progress().commitIndex());
+        } else {
+            inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
+                    .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
+        }
+    }
+
+    private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
+        if (!SnapshotSearch.isAnswer(chunk.header())) {
+            Runnable release = inbox.keepChunk(chunk.rest().length());
+            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
+            snapshots.transfer().afterChunks(release);
+        } else {
+            current.onSupply(from, chunk.header());
+        }
+    }
+
+    private static LogEnd logEnd(Bytes content) throws MalformedFrameException {
+        return Headers.parse(content, LogEnd.parser()).header();
+    }
+
+    private static Introduction introduction(Bytes content) throws MalformedFrameException {
+        return Headers.parse(content, Introduction.parser()).header();
+    }
+}

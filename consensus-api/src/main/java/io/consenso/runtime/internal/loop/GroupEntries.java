@@ -1,0 +1,99 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.GroupIdentity;
+import io.consenso.Membership;
+import io.consenso.Version;
+import io.consenso.engine.Engine;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.member.IdentityProposal;
+import io.consenso.runtime.internal.member.VersionAgreement;
+import io.consenso.runtime.internal.repair.SnapshotSupplier;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import java.util.Optional;
+
+/**
+ * Proposes the entries without commands that a leader owes its group: a higher version, the identity, and empty ones for
+ * a peer that repairs its log. Loop lane only.
+ */
+final class GroupEntries {
+    private final LoopParts<?> parts;
+    private final ApplyLane apply;
+    private final Ordering ordering;
+    private final SnapshotSupplier supplier;
+    private final VersionAgreement versions;
+    private final IdentityProposal identity;
+
+    /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
+    private long inheritedTo;
+
+    private boolean delaysCommands;
+
+    GroupEntries(LoopParts<?> parts, Ordering ordering, SnapshotSupplier supplier) {
+        this.parts = parts;
+        apply = parts.apply();
+        this.ordering = ordering;
+        this.supplier = supplier;
+        versions = new VersionAgreement(parts.context().self(), parts.context().version());
+        identity = new IdentityProposal(parts.context());
+    }
+
+    VersionAgreement versions() {
+        return versions;
+    }
+
+    /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
+    boolean knowsVersion() {
+        return apply.applied().index() >= inheritedTo;
+    }
+
+    /**
+     * Logs a higher version that all members support, and a new identity. Returns whether commands may follow. They must
+     * wait while this leader cannot tell whether it can log the beginning of a history.
+     */
+    boolean beforeCommands(Engine<?> engine, Membership members, boolean isChangingMembers) {
+        boolean isUrgent = identity.isUrgent(apply.identity());
+        if (!knowsVersion()) {
+            delaysCommands = isUrgent;
+        } else if (!isChangingMembers || isUrgent) {
+            Optional<Version> raised = versions.next(apply.version(), members);
+            Version version = raised.orElse(apply.version());
+            Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
+            if (raised.isPresent() || logged.isPresent()) {
+                long time = parts.context().host().wallMillis();
+                ordering.propose(engine, EntryCodec.encode(parts.setup().style(), version, logged, time));
+            }
+        }
+        return !delaysCommands;
+    }
+
+    /** Appends the empty entries that a peer needs. */
+    void afterCommands(Engine<?> engine) {
+        for (long i = supplier.takeMissingEntries(parts.log().tail().lastIndex()); i > 0; i--) {
+            ordering.proposeEmpty(engine);
+        }
+    }
+
+    /** Call it before each run. */
+    void reset() {
+        delaysCommands = false;
+    }
+
+    /** Returns whether the commands of this run had to wait. */
+    boolean delaysCommands() {
+        return delaysCommands;
+    }
+
+    void leaderChanged() {
+        versions.leaderChanged();
+        identity.mayBeLost();
+        inheritedTo = parts.log().tail().lastIndex();
+    }
+
+    /** Allows the last proposals to be repeated, because the engine has refused some. */
+    void refused() {
+        versions.refused();
+        identity.mayBeLost();
+    }
+}

@@ -1,0 +1,126 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.ConsensusException;
+import io.consenso.Role;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.repair.IdleEngine;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops a replica, because of a fault or because it is closed. Any thread. */
+public final class LoopEnd {
+    private static final Logger LOG = LoggerFactory.getLogger(LoopEnd.class);
+
+    private final LoopParts<?> parts;
+    private final LoopWiring<?> wiring;
+    private final ReplicaContext context;
+    private final LoopLane lane;
+
+    /** Created in advance, because the fault may be a lack of memory. */
+    private final Runnable halting = this::finishHalt;
+
+    private volatile @Nullable Throwable fault;
+
+    /** Loop lane only. */
+    private boolean ended;
+
+    LoopEnd(LoopParts<?> parts, LoopWiring<?> wiring) {
+        this.parts = parts;
+        this.wiring = wiring;
+        context = parts.context();
+        lane = parts.lane();
+    }
+
+    Optional<Throwable> fault() {
+        return Optional.ofNullable(fault);
+    }
+
+    /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. */
+    Progress progress() {
+        Progress last = wiring.current().progress();
+        if (!lane.isStopped()) {
+            return last;
+        }
+        Role role = last.role() == Role.LEADER || last.role() == Role.CANDIDATE ? Role.FOLLOWER : last.role();
+        return IdleEngine.progress(role, last.epoch(), last.commitIndex(), last.membership());
+    }
+
+    /** Stops the replica permanently because of a fault. All waiting requests fail. */
+    public void halt(Throwable cause) {
+        if (lane.isStopped()) {
+            return;
+        }
+        // Set this before anything that may throw: after a lost write or a broken invariant, the engine must not be
+        // called again.
+        lane.stop();
+        fault = cause;
+        lane.lane().execute(halting);
+    }
+
+    /**
+     * Halts because of a failed write. A leader hands over first. For the engine, the write does not end, so nothing
+     * that depends on it is sent.
+     */
+    void writeFailed(Throwable cause) {
+        if (cause instanceof IOException) {
+            lane.lane().after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
+            var unused = wiring.operations().resign().thenRun(() -> halt(cause));
+        } else {
+            halt(cause);
+        }
+    }
+
+    private void finishHalt() {
+        Throwable cause = fault;
+        if (ended || cause == null) {
+            return;
+        }
+        end(new ConsensusException.Halted("replica " + context.name() + " halted: " + cause, cause));
+        parts.apply().halt();
+        context.callbacks().tell(listener -> listener.onHalted(cause));
+        LOG.error("{}: halted", context.name(), cause);
+        tellPeers();
+    }
+
+    /** Stops the replica without a fault, and ends the lane. */
+    public void close() {
+        lane.lane().execute(() -> {
+            if (!ended) {
+                end(ReplicaContext.closedFault());
+                tellPeers();
+            }
+        });
+        lane.lane().close();
+        wiring.readAhead().close();
+    }
+
+    private void end(ConsensusException.Halted reason) {
+        lane.stop();
+        ended = true;
+        context.transport().unsubscribe(context.group());
+        lane.inbox().close();
+        wiring.ordering().clear();
+        wiring.memory().close();
+        wiring.readAhead().stop();
+        wiring.pacing().stop(context.host().nanoTime());
+        parts.log().tail().close();
+        parts.snapshots().transfer().stop();
+        context.callbacks().announce(wiring.current().progress(), progress());
+        parts.requests().proposals().close(reason);
+        parts.requests().reads().close(reason);
+        parts.requests().remote().endAll();
+        wiring.operations().close(reason);
+    }
+
+    private void tellPeers() {
+        if (wiring.formation().isMember()) {
+            wiring.pacing().tellPeers(wiring.current().progress(), lane.lane());
+        }
+    }
+}

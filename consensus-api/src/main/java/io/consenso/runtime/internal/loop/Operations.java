@@ -1,0 +1,170 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.DiskLag;
+import io.consenso.runtime.internal.member.Invitations;
+import io.consenso.runtime.internal.member.MembershipRequests;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.repair.SnapshotDemand;
+import io.consenso.runtime.internal.wire.Envelope;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The work of a replica besides commands and queries: changes of the members, hand-overs, disks that are full or slow,
+ * and snapshots that others wait for. Loop lane only, unless a method says otherwise.
+ */
+public final class Operations {
+    /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
+    private static final long CHECK_NANOS = Duration.ofMillis(20).toNanos();
+
+    private final LoopParts<?> parts;
+    private final CurrentEngine<?> current;
+    private final SnapshotDemand demand;
+    private final Invitations invitations;
+    private final GroupEntries groupEntries;
+    private final MembershipRequests changes;
+    private final DiskSpace space;
+    private final DiskLag lag;
+    private final LeadershipTransfer transfer;
+
+    Operations(LoopParts<?> parts, CurrentEngine<?> current, SnapshotDemand demand, Invitations invitations, GroupEntries groupEntries) {
+        this.parts = parts;
+        this.current = current;
+        this.demand = demand;
+        this.invitations = invitations;
+        this.groupEntries = groupEntries;
+        ReplicaContext context = parts.context();
+        EngineFactory<?> protocol = parts.setup().engine();
+        changes = new MembershipRequests(context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
+        space = new DiskSpace(context, protocol);
+        lag = new DiskLag(parts.log(), parts.timeoutNanos());
+        transfer = new LeadershipTransfer(context, space);
+    }
+
+    /** Hands leadership over. Throws if this replica has stopped. Any thread. */
+    public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+        transfer.request(to, future, deadlineNanos);
+        parts.lane().wake();
+    }
+
+    /** Changes the members of the group. Throws if this replica has stopped. Any thread. */
+    public void changeMembership(MembershipRequests.Request request) {
+        changes.add(request);
+        parts.lane().wake();
+    }
+
+    /**
+     * Hands leadership over, because this replica will stop. The future completes when another replica leads, or when
+     * none can take over. Any thread.
+     */
+    public CompletableFuture<Void> resign() {
+        CompletableFuture<Void> resigned = transfer.resign();
+        parts.lane().wake();
+        return resigned;
+    }
+
+    /** Any thread. */
+    public SnapshotDemand demand() {
+        return demand;
+    }
+
+    DiskSpace space() {
+        return space;
+    }
+
+    boolean isResigning() {
+        return transfer.isResigning();
+    }
+
+    boolean isHandingOver() {
+        return !transfer.isIdle();
+    }
+
+    boolean isChangingMembers() {
+        return !changes.isIdle();
+    }
+
+    private boolean isIdle() {
+        return transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
+    }
+
+    /**
+     * Returns whether this replica has no work and its whole log is committed. The leader does not tell a witness at once
+     * what is committed.
+     */
+    boolean isReplicaIdle() {
+        Progress progress = current.progress();
+        return !current.isRepairing()
+                && parts.requests().isIdle()
+                && isIdle()
+                && (parts.setup().isWitness() || progress.commitIndex() == parts.log().tail().lastIndex())
+                && progress.successor().isEmpty()
+                && progress.fetch().isEmpty()
+                && progress.membership().change().isEmpty();
+    }
+
+    /** Records an accepted frame. */
+    void heard(PeerId peer, Envelope envelope) {
+        groupEntries.versions().heard(peer, envelope.version());
+        transfer.heard(peer);
+        if (envelope.kind() == Envelope.Kind.ENGINE) {
+            space.heard(peer, envelope.disks().space());
+        }
+    }
+
+    void disconnected(PeerId peer) {
+        groupEntries.versions().disconnected(peer);
+        space.disconnected(peer);
+    }
+
+    /** Tells the engine what the disk needs. Call it after the inputs of a run. */
+    void beforeCommands(long nowNanos) {
+        lag.report(current.get(), nowNanos);
+        demand.serveStorage(current.get(), current.handedToApply());
+    }
+
+    /** Passes the requests to the engine. It may refuse commands afterwards. */
+    void afterCommands(long nowNanos) {
+        Engine<?> engine = current.get();
+        Progress progress = current.progress();
+        if (groupEntries.knowsVersion()) {
+            changes.start(engine, progress);
+        }
+        space.update(engine, progress, nowNanos);
+        transfer.start(engine, progress, nowNanos);
+    }
+
+    /** Completes what a poll has decided. */
+    void follow(Progress progress, long nowNanos) {
+        parts.requests().remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
+        transfer.follow(progress, nowNanos);
+        changes.follow(progress, nowNanos);
+    }
+
+    /** Fetches the snapshot that the engine needs, if there is space for it. */
+    void fetch(Progress progress) {
+        parts.snapshots().transfer().want(space.allowsFetch() ? progress.fetch() : Optional.empty());
+    }
+
+    /** Does what is due at the end of a run. Returns when the loop must run again. */
+    long settle(Progress progress, long nowNanos) {
+        long checkAt = Math.min(lag.follow(progress, parts.log().tail().lastIndex(), nowNanos), invitations.introduce(nowNanos));
+        boolean isSteady = isIdle() && !groupEntries.delaysCommands();
+        return Math.min(Math.min(checkAt, transfer.wakeAt()), isSteady ? Long.MAX_VALUE : nowNanos + CHECK_NANOS);
+    }
+
+    /** Fails all requests and refuses new ones. */
+    void close(ConsensusException.Halted reason) {
+        transfer.close(reason);
+        changes.close(reason);
+    }
+}
