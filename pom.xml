@@ -522,7 +522,7 @@
         </property>
       </activation>
       <modules>
-        <module>peers</module>
+        <module>lab/peers</module>
       </modules>
     </profile>
     <profile>

@@ -7,6 +7,7 @@
     <groupId>io.consenso</groupId>
     <artifactId>consensus-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>consensus-peers</artifactId>
