@@ -11,13 +11,12 @@ import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,7 +36,7 @@ final class Leading extends Phase {
     private final HandOver handOver;
     private final MembershipProposer members;
     private final TreeMap<Long, Proposed> open = new TreeMap<>();
-    private final Map<PeerId, Peer> peers = new HashMap<>();
+    private final Peers peers;
     /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
     private final TreeMap<Long, Entry> fresh = new TreeMap<>();
 
@@ -86,62 +85,25 @@ final class Leading extends Phase {
 
     private record OwnVote(long batch, long slot) {}
 
-    /** The leader's state for one peer. */
-    private static final class Peer {
-        long heardAt;
-        long round;
-        long sentChosen;
-        /** The last slot for which the peer has voted. */
-        long votedTo;
-
-        long votedAt;
-        /** The peer would still know after a restart that all slots up to here are chosen. */
-        long durablyKnown;
-        /** A proposal is sent again if the peer has not voted for it within this time. */
-        long repeatAfterNanos;
-
-        /**
-         * The time when proposals were last sent again. Votes do not change it, because a vote for one proposal does
-         * not show that the others have arrived.
-         */
-        long repeatedAt;
-
-        /** The last slot that was sent again, or 0 if the peer has voted for it. */
-        long repeatedTo;
-
-        /** Proposals made until this time are lost if the peer has not voted for them. */
-        long lostUntil;
-
-        Peer(long now, long repeatAfterNanos) {
-            heardAt = now;
-            votedAt = now;
-            repeatedAt = now;
-            this.repeatAfterNanos = repeatAfterNanos;
-        }
-    }
-
     Leading(Node node, Learner learner, Acceptor acceptor, Promises promises) {
         super(node);
         this.learner = learner;
         this.acceptor = acceptor;
         this.promises = promises;
+        peers = new Peers(node);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
-        old = new OldEntries(heartbeatNanos(), node.now());
+        old = new OldEntries(node.heartbeatNanos(), node.now());
         witnessPace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
-        handOver = new HandOver(node, learner, promises.ballot(), voter -> peer(voter).heardAt, lease);
-        members = new MembershipProposer(node, learner, promises, this);
+        handOver = new HandOver(node, learner, promises.ballot(), peers::heardAt, lease);
+        members = new MembershipProposer(node, learner, promises, peers, this);
         nextSlot = node.chosen() + 1;
         takeOverTo = Math.max(node.records().last(), promises.last());
         lastProgressAt = node.now();
         takeOver();
         heartbeat();
-        heartbeatAt = node.now() + heartbeatNanos();
-    }
-
-    private long heartbeatNanos() {
-        return node().options().heartbeatInterval().toNanos();
+        heartbeatAt = node.now() + node.heartbeatNanos();
     }
 
     @Override
@@ -166,6 +128,10 @@ final class Leading extends Phase {
 
     HandOver handOver() {
         return handOver;
+    }
+
+    Peers peers() {
+        return peers;
     }
 
     MembershipProposer members() {
@@ -297,9 +263,9 @@ final class Leading extends Phase {
             return;
         }
         heard(from, accepted.chosen());
-        peer(from).durablyKnown = Math.max(peer(from).durablyKnown, accepted.chosen());
+        peers.get(from).durablyKnown = Math.max(peers.get(from).durablyKnown, accepted.chosen());
         for (Slots slots : accepted.slots()) {
-            peer(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
+            peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
             voted(from, slots.last());
             Long slot = open.ceilingKey(slots.first());
             while (slot != null && slot <= slots.last()) {
@@ -307,16 +273,16 @@ final class Leading extends Phase {
                 slot = open.higherKey(slot);
             }
         }
-        long repeated = peer(from).repeatedTo;
+        long repeated = peers.get(from).repeatedTo;
         if (accepted.slots().stream().anyMatch(slots -> slots.first() <= repeated && repeated <= slots.last())) {
             // The message with lost proposals has arrived, so the next one can follow at once.
-            peer(from).repeatedTo = 0;
+            peers.get(from).repeatedTo = 0;
             repeatLost(from);
         }
     }
 
     private void voted(PeerId voter, long slot) {
-        Peer peer = peer(voter);
+        Peer peer = peers.get(voter);
         peer.votedAt = node().now();
         peer.votedTo = Math.max(peer.votedTo, slot);
         witnessPace.stored(voter, slot, node().now());
@@ -328,7 +294,7 @@ final class Leading extends Phase {
      */
     private long repeatAfterNanos(@Nullable Proposed voted) {
         long took = voted == null ? 0 : node().now() - voted.atNanos();
-        return Math.min(Math.max(2 * took, heartbeatNanos()), node().electionTimeoutNanos());
+        return Math.min(Math.max(2 * took, node().heartbeatNanos()), node().electionTimeoutNanos());
     }
 
     private void vote(long slot, PeerId voter) {
@@ -371,17 +337,7 @@ final class Leading extends Phase {
             return false;
         }
         long timeout = node().electionTimeoutNanos();
-        return sinceLastTickNanos > timeout || !isHeardWithin(timeout);
-    }
-
-    /**
-     * Returns whether a write quorum has answered within this time. No other leader can be elected without one of these
-     * voters.
-     */
-    boolean isHeardWithin(long nanos) {
-        long heardAt = node().quorums()
-                .reachedForWrites(peer -> peer.equals(node().self()) ? node().now() : peer(peer).heardAt);
-        return node().now() - heardAt < nanos;
+        return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);
     }
 
     /**
@@ -399,31 +355,13 @@ final class Leading extends Phase {
     }
 
     private void heard(PeerId from, long chosenThere) {
-        peer(from).heardAt = node().now();
+        peers.get(from).heardAt = node().now();
         learner.knownAt(from, chosenThere);
-    }
-
-    private Peer peer(PeerId id) {
-        return peers.computeIfAbsent(id, added -> new Peer(node().now(), heartbeatNanos()));
-    }
-
-    boolean isHeard(PeerId peer, long withinNanos) {
-        return node().now() - peer(peer).heardAt < withinNanos;
-    }
-
-    /** Returns whether the voter has voted within this time. A voter whose disk hangs answers, but does not vote. */
-    boolean hasVoted(PeerId voter, long withinNanos) {
-        return node().now() - peer(voter).votedAt < withinNanos;
-    }
-
-    /** Returns the last slot up to which the peer durably knows the chosen values. */
-    long durablyKnownAt(PeerId peer) {
-        return peer(peer).durablyKnown;
     }
 
     void tick() {
         if (node().now() >= heartbeatAt) {
-            heartbeatAt = node().now() + heartbeatNanos();
+            heartbeatAt = node().now() + node().heartbeatNanos();
             heartbeat();
             node().otherVoters().forEach(this::repeat);
             informWitnesses();
@@ -459,7 +397,7 @@ final class Leading extends Phase {
         for (PeerId peer : node().others()) {
             long watermark = watermarkFor(peer);
             node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
-            peer(peer).sentChosen = watermark;
+            peers.get(peer).sentChosen = watermark;
         }
     }
 
@@ -467,7 +405,7 @@ final class Leading extends Phase {
      * Sends the proposals again that the voter has not voted for in time. The interval doubles until the voter votes.
      */
     private void repeat(PeerId voter) {
-        Peer peer = peer(voter);
+        Peer peer = peers.get(voter);
         long lostUntil = node().now() - peer.repeatAfterNanos;
         if (peer.repeatedAt <= lostUntil) {
             peer.lostUntil = lostUntil;
@@ -477,7 +415,7 @@ final class Leading extends Phase {
 
     /** Sends one message with lost proposals. */
     private void repeatLost(PeerId voter) {
-        Peer peer = peer(voter);
+        Peer peer = peers.get(voter);
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         for (Proposed proposed : open.values()) {
@@ -505,7 +443,7 @@ final class Leading extends Phase {
             return;
         }
         heard(from, reply.chosen());
-        peer(from).round = Math.max(peer(from).round, reply.round());
+        peers.get(from).round = Math.max(peers.get(from).round, reply.round());
         if (reply.chosen() + node().options().slotsMax() < node().chosen()) {
             // A voter that is this far behind may not vote. It learns the values as fast as it can store them.
             witnessPace.stored(from, reply.chosen(), node().now());
@@ -518,16 +456,15 @@ final class Leading extends Phase {
 
     @Override
     void disconnected(PeerId peer) {
-        Peer gone = peers.get(peer);
-        if (gone != null) {
-            gone.repeatAfterNanos = heartbeatNanos();
+        if (peers.contains(peer)) {
+            peers.get(peer).repeatAfterNanos = node().heartbeatNanos();
         }
     }
 
     @Override
     void forgotten(PeerId peer) {
         promises.forgotten(peer);
-        peers.remove(peer);
+        peers.forget(peer);
         witnessPace.forget(peer);
         open.values().forEach(proposed -> proposed.votes().remove(peer));
     }
@@ -560,7 +497,7 @@ final class Leading extends Phase {
     private void confirmReads() {
         checkReadQuorums();
         long round = node().quorums()
-                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peer(peer).round);
+                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peers.get(peer).round);
         lease.confirmed(round);
         reads.confirm(round);
     }
@@ -635,7 +572,7 @@ final class Leading extends Phase {
     }
 
     private void sendChosen(PeerId id) {
-        Peer peer = peer(id);
+        Peer peer = peers.get(id);
         long watermark = watermarkFor(id);
         if (peer.sentChosen < watermark) {
             node().send(id, new Message.Chosen(ballot(), watermark));
@@ -648,7 +585,7 @@ final class Leading extends Phase {
         for (PeerId voter : node().otherVoters()) {
             if (node().isWitness(voter) == toWitnesses) {
                 messages.forEach(message -> node().send(voter, message));
-                peer(voter).sentChosen = watermark;
+                peers.get(voter).sentChosen = watermark;
             }
         }
     }
@@ -690,12 +627,12 @@ final class Leading extends Phase {
 
     /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */
     private long lastWithout(PeerId voter) {
-        long heardAt = voter.equals(node().self()) ? node().now() : peer(voter).heardAt;
+        long heardAt = peers.heardAt(voter);
         return isLate(voter) ? witnessPace.limit(voter, heardAt, node().now()) : old.last();
     }
 
     private boolean isLate(PeerId voter) {
-        return peer(voter).votedTo < old.last();
+        return peers.get(voter).votedTo < old.last();
     }
 
     private boolean isHeld(Entry entry, PeerId voter) {
@@ -717,8 +654,8 @@ final class Leading extends Phase {
         long anywhere = node().isVoter() ? node().durableChosen() : 0;
         for (PeerId voter : node().otherVoters()) {
             if (!node().isWitness(voter)) {
-                anywhere = Math.max(anywhere, peer(voter).durablyKnown);
-                watermark = isLate(voter) ? watermark : Math.min(watermark, peer(voter).durablyKnown);
+                anywhere = Math.max(anywhere, peers.get(voter).durablyKnown);
+                watermark = isLate(voter) ? watermark : Math.min(watermark, peers.get(voter).durablyKnown);
             }
         }
         return Math.min(watermark, anywhere);

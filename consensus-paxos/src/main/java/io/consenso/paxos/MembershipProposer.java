@@ -33,6 +33,7 @@ final class MembershipProposer {
     private final Node node;
     private final Learner learner;
     private final Promises promises;
+    private final Peers peers;
     private final Leading leader;
     private Optional<Membership> requested = Optional.empty();
     private boolean isTicked;
@@ -48,10 +49,11 @@ final class MembershipProposer {
 
     private long askedAt;
 
-    MembershipProposer(Node node, Learner learner, Promises promises, Leading leader) {
+    MembershipProposer(Node node, Learner learner, Promises promises, Peers peers, Leading leader) {
         this.node = node;
         this.learner = learner;
         this.promises = promises;
+        this.peers = peers;
         this.leader = leader;
     }
 
@@ -140,7 +142,7 @@ final class MembershipProposer {
             leader.requestPromises(change.voters());
         }
         Set<PeerId> ready = new HashSet<>(promises.from());
-        ready.removeIf(peer -> !peer.equals(node.self()) && !leader.isHeard(peer, node.electionTimeoutNanos() / 2));
+        ready.removeIf(peer -> !peer.equals(node.self()) && !peers.isHeard(peer, node.electionTimeoutNanos() / 2));
         Quorums next = Quorums.of(change.voters(), node.options());
         if (ready.containsAll(added) && next.isQ1(ready) && next.isQ2(ready) && leader.mayProposeNext()) {
             propose(MembershipChange.decide(node.membership(), leader.nextSlot()));
@@ -215,13 +217,13 @@ final class MembershipProposer {
             // As a learner, it has had no proposal to vote for.
             return false;
         }
-        return !leader.hasVoted(voter, node.electionTimeoutNanos());
+        return !peers.hasVoted(voter, node.electionTimeoutNanos());
     }
 
     private long durablyKnownAt(PeerId voter) {
         if (voter.equals(node.self())) {
             return node.isTransitionDurable() ? node.chosen() : 0;
         }
-        return leader.durablyKnownAt(voter);
+        return peers.get(voter).durablyKnown;
     }
 }

@@ -28,6 +28,7 @@ final class Node {
     private final Records records;
     private final Outbox<Message> outbox = new Outbox<>();
     private final long electionTimeoutNanos;
+    private final long heartbeatNanos;
     private final ElectionDelays delays;
     private final Configurations configurations;
     private final LeaseGrant leaseGrant;
@@ -66,6 +67,7 @@ final class Node {
         this.nowNanos = nowNanos;
         configurations = new Configurations(self, isMember, options, membership);
         electionTimeoutNanos = options.electionTimeout().toNanos();
+        heartbeatNanos = options.heartbeatInterval().toNanos();
         delays = new ElectionDelays(electionTimeoutNanos, random);
         leaseGrant = new LeaseGrant(options.leaseTerms(), nowNanos);
     }
@@ -246,6 +248,10 @@ final class Node {
 
     long electionTimeoutNanos() {
         return electionTimeoutNanos;
+    }
+
+    long heartbeatNanos() {
+        return heartbeatNanos;
     }
 
     ElectionDelays delays() {

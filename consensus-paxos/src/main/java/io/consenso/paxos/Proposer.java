@@ -180,7 +180,7 @@ final class Proposer {
         if (phase instanceof Leading leading
                 && node.mayLead()
                 && leading.successor().isEmpty()
-                && leading.isHeardWithin(node.electionTimeoutNanos())
+                && leading.peers().isQuorumHeard(node.electionTimeoutNanos())
                 && node.now() >= raiseAt) {
             raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos();
             become(new Preparing(node, learner));

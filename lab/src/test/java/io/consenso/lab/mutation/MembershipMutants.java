@@ -473,7 +473,7 @@ final class MembershipMutants {
                         "witness-stands-in-for-a-running-voter",
                         "A witness completes a change only in place of a voter with data that has failed.",
                         "paxos/MembershipProposer",
-                        "return !leader.hasVoted(voter, node.electionTimeoutNanos());",
+                        "return !peers.hasVoted(voter, node.electionTimeoutNanos());",
                         "return true;",
                         "ChangeWithWitnessTest#theChangeWaitsForAVoterWithDataThatVotes"),
                 mutant(

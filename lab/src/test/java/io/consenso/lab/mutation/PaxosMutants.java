@@ -657,7 +657,7 @@ final class PaxosMutants {
                         "leader-check-left-out",
                         "A leader that does not hear from a quorum steps down.",
                         "Leading",
-                        "return sinceLastTickNanos > timeout || !isHeardWithin(timeout);",
+                        "return sinceLastTickNanos > timeout || !peers.isQuorumHeard(timeout);",
                         "return false;",
                         "PartitionScenarioTest#p23_aLeaderThatReceivesNothingStepsDown"),
                 mutant(
@@ -713,14 +713,14 @@ final class PaxosMutants {
                         "Frequent reads do not delay the repetition of lost proposals.",
                         "Leading",
                         "heartbeat(); confirmReads();",
-                        "heartbeat(); heartbeatAt = node().now() + heartbeatNanos(); confirmReads();",
+                        "heartbeat(); heartbeatAt = node().now() + node().heartbeatNanos(); confirmReads();",
                         "PaxosEngineContractTest#aLostProposalIsRepeatedHoweverOftenReadsCome"),
                 mutant(
                         "votes-delay-repetition",
                         "Votes for some proposals do not delay the repetition of the lost ones.",
                         "Leading",
-                        "peer(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));",
-                        "peer(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last())); peer(from).repeatedAt = node().now();",
+                        "peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));",
+                        "peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last())); peers.get(from).repeatedAt = node().now();",
                         "PhaseTwoScenarioTest#aLostProposalIsRepeatedWhileVotesForLaterOnesArrive"),
                 mutant(
                         "candidate-delays-others-for-ever",

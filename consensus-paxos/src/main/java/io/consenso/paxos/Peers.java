@@ -1,0 +1,86 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.PeerId;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Holds what one leader knows about the other replicas, and about its own votes. */
+final class Peers {
+    private final Node node;
+    private final Map<PeerId, Peer> peers = new HashMap<>();
+
+    /** The leader's state for one peer. */
+    static final class Peer {
+        long heardAt;
+        long round;
+        long sentChosen;
+        /** The last slot for which the peer has voted. */
+        long votedTo;
+
+        long votedAt;
+        /** The peer would still know after a restart that all slots up to here are chosen. */
+        long durablyKnown;
+        /** A proposal is sent again if the peer has not voted for it within this time. */
+        long repeatAfterNanos;
+
+        /**
+         * The time when proposals were last sent again. Votes do not change it, because a vote for one proposal does
+         * not show that the others have arrived.
+         */
+        long repeatedAt;
+
+        /** The last slot that was sent again, or 0 if the peer has voted for it. */
+        long repeatedTo;
+
+        /** Proposals made until this time are lost if the peer has not voted for them. */
+        long lostUntil;
+
+        private Peer(long now, long repeatAfterNanos) {
+            heardAt = now;
+            votedAt = now;
+            repeatedAt = now;
+            this.repeatAfterNanos = repeatAfterNanos;
+        }
+    }
+
+    Peers(Node node) {
+        this.node = node;
+    }
+
+    /** Returns the state of a peer. A peer that was unknown counts as heard now. */
+    Peer get(PeerId id) {
+        return peers.computeIfAbsent(id, added -> new Peer(node.now(), node.heartbeatNanos()));
+    }
+
+    boolean contains(PeerId id) {
+        return peers.containsKey(id);
+    }
+
+    void forget(PeerId id) {
+        peers.remove(id);
+    }
+
+    /** Returns when the peer has last answered. For this replica, returns the current time. */
+    long heardAt(PeerId id) {
+        return id.equals(node.self()) ? node.now() : get(id).heardAt;
+    }
+
+    boolean isHeard(PeerId id, long withinNanos) {
+        return node.now() - heardAt(id) < withinNanos;
+    }
+
+    /**
+     * Returns whether a write quorum has answered within this time. No other leader can be elected without one of these
+     * voters.
+     */
+    boolean isQuorumHeard(long withinNanos) {
+        return node.now() - node.quorums().reachedForWrites(this::heardAt) < withinNanos;
+    }
+
+    /** Returns whether the voter has voted within this time. A voter whose disk hangs answers, but does not vote. */
+    boolean hasVoted(PeerId voter, long withinNanos) {
+        return node.now() - get(voter).votedAt < withinNanos;
+    }
+}
