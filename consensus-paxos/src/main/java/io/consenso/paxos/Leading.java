@@ -11,6 +11,7 @@ import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
 import java.util.ArrayDeque;
@@ -35,7 +36,7 @@ final class Leading extends Phase {
     private WindowQuorums readQuorums;
     private final HandOver handOver;
     private final MembershipProposer members;
-    private final TreeMap<Long, Proposed> open = new TreeMap<>();
+    private final OpenProposals open;
     private final Peers peers;
     /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
     private final TreeMap<Long, Entry> fresh = new TreeMap<>();
@@ -63,7 +64,6 @@ final class Leading extends Phase {
     private long takeOverTo;
 
     private long nextSlot;
-    private long openBytes;
     private long heartbeatAt;
 
     /**
@@ -74,15 +74,6 @@ final class Leading extends Phase {
 
     private long lastProgressAt;
 
-    /** A proposed entry, the time of the proposal, and the voters that have accepted it. */
-    private record Proposed(Entry entry, long atNanos, List<PeerId> votes) {
-        void accepted(PeerId voter) {
-            if (!votes.contains(voter)) {
-                votes.add(voter);
-            }
-        }
-    }
-
     private record OwnVote(long batch, long slot) {}
 
     Leading(Node node, Learner learner, Acceptor acceptor, Promises promises) {
@@ -91,6 +82,7 @@ final class Leading extends Phase {
         this.acceptor = acceptor;
         this.promises = promises;
         peers = new Peers(node);
+        open = new OpenProposals(node);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
@@ -216,9 +208,8 @@ final class Leading extends Phase {
     private void propose(long slot, Entry.Kind kind, Bytes payload) {
         Entry entry = new Entry(slot, ballot(), kind, payload);
         acceptor.voteForOwn(entry);
-        open.put(slot, new Proposed(entry, node().now(), new ArrayList<>()));
+        open.add(entry);
         ownVotes.add(new OwnVote(node().nextBatch(), slot));
-        openBytes += entry.size();
         fresh.put(slot, entry);
         lastProposed = Math.max(lastProposed, slot);
         lastValue = kind == Entry.Kind.NOOP ? lastValue : Math.max(lastValue, slot);
@@ -231,7 +222,7 @@ final class Leading extends Phase {
             int size = new Entry(nextSlot, ballot(), Entry.Kind.COMMANDS, proposal.payload()).size();
             // After one proposal is refused, refuse all later ones of the batch, to keep their order.
             isFull |= !mayProposeNext()
-                    || (openBytes > 0 && openBytes + size > node().options().uncommittedBytesMax());
+                    || (open.bytes() > 0 && open.bytes() + size > node().options().uncommittedBytesMax());
             if (isFull) {
                 node().outbox().refuse(proposal);
             } else {
@@ -267,10 +258,10 @@ final class Leading extends Phase {
         for (Slots slots : accepted.slots()) {
             peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
             voted(from, slots.last());
-            Long slot = open.ceilingKey(slots.first());
-            while (slot != null && slot <= slots.last()) {
+            long slot = open.slotAfter(slots.first() - 1);
+            while (slot != 0 && slot <= slots.last()) {
                 vote(slot, from);
-                slot = open.higherKey(slot);
+                slot = open.slotAfter(slot);
             }
         }
         long repeated = peers.get(from).repeatedTo;
@@ -298,22 +289,8 @@ final class Leading extends Phase {
     }
 
     private void vote(long slot, PeerId voter) {
-        Proposed proposed = open.get(slot);
-        if (proposed == null) {
-            return;
-        }
-        proposed.accepted(voter);
-        if (node().quorumsAt(slot).isQ2(proposed.votes())) {
-            open.remove(slot);
-            openBytes -= proposed.entry().size();
+        if (open.vote(slot, voter)) {
             learner.chosen(slot);
-        }
-    }
-
-    /** Removes proposals for slots that are now known to be chosen. Their votes need no counting. */
-    private void removeChosen() {
-        while (!open.isEmpty() && open.firstKey() <= node().chosen()) {
-            openBytes -= open.pollFirstEntry().getValue().entry().size();
         }
     }
 
@@ -418,7 +395,7 @@ final class Leading extends Phase {
         Peer peer = peers.get(voter);
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        for (Proposed proposed : open.values()) {
+        for (Proposed proposed : open.all()) {
             Entry entry = proposed.entry();
             if (proposed.atNanos() > peer.lostUntil || proposed.votes().contains(voter) || isHeld(entry, voter)) {
                 continue;
@@ -466,7 +443,7 @@ final class Leading extends Phase {
         promises.forgotten(peer);
         peers.forget(peer);
         witnessPace.forget(peer);
-        open.values().forEach(proposed -> proposed.votes().remove(peer));
+        open.forget(peer);
     }
 
     @Override
@@ -523,7 +500,7 @@ final class Leading extends Phase {
 
     @Override
     void beforePoll() {
-        removeChosen();
+        open.removeChosen();
         takeOver();
         members.proceed();
         if (!fresh.isEmpty()) {

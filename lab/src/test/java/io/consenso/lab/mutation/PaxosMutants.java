@@ -260,7 +260,7 @@ final class PaxosMutants {
                 mutant(
                         "votes-counted-twice",
                         "A vote counts once, however often it arrives.",
-                        "Leading",
+                        "OpenProposals",
                         "if (!votes.contains(voter)) { votes.add(voter); }",
                         "votes.add(voter);"),
                 mutant(
@@ -423,9 +423,9 @@ final class PaxosMutants {
                 mutant(
                         "own-vote-counted-at-once",
                         "A leader's own vote counts only when it is on disk.",
-                        "Leading",
-                        "open.put(slot, new Proposed(entry, node().now(), new ArrayList<>()));",
-                        "open.put(slot, new Proposed(entry, node().now(), new ArrayList<>(List.of(node().self()))));"),
+                        "OpenProposals",
+                        "new ArrayList<>()",
+                        "new ArrayList<>(List.of(node.self()))"),
                 mutant(
                         "own-vote-counted-by-an-earlier-write",
                         "A leader's own vote counts only when the write that contains it has ended.",

@@ -1,0 +1,88 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.PeerId;
+import io.consenso.spi.Entry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the proposals of one leader that are not chosen yet, with their votes. */
+final class OpenProposals {
+    private final Node node;
+    private final TreeMap<Long, Proposed> open = new TreeMap<>();
+    private long bytes;
+
+    /** A proposed entry, the time of the proposal, and the voters that have accepted it. */
+    record Proposed(Entry entry, long atNanos, List<PeerId> votes) {
+        private void accepted(PeerId voter) {
+            if (!votes.contains(voter)) {
+                votes.add(voter);
+            }
+        }
+    }
+
+    OpenProposals(Node node) {
+        this.node = node;
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    /** Returns the sum of the sizes of the entries. */
+    long bytes() {
+        return bytes;
+    }
+
+    @Nullable
+    Proposed get(long slot) {
+        return open.get(slot);
+    }
+
+    /** Returns the proposals in the order of their slots. */
+    Collection<Proposed> all() {
+        return open.values();
+    }
+
+    /** Returns the first slot with a proposal after this one, or 0 if there is none. */
+    long slotAfter(long slot) {
+        Long next = open.higherKey(slot);
+        return next == null ? 0 : next;
+    }
+
+    void add(Entry entry) {
+        open.put(entry.index(), new Proposed(entry, node.now(), new ArrayList<>()));
+        bytes += entry.size();
+    }
+
+    /** Counts a vote. If it completes a write quorum, removes the proposal and returns true. */
+    boolean vote(long slot, PeerId voter) {
+        Proposed proposed = open.get(slot);
+        if (proposed == null) {
+            return false;
+        }
+        proposed.accepted(voter);
+        if (!node.quorumsAt(slot).isQ2(proposed.votes())) {
+            return false;
+        }
+        open.remove(slot);
+        bytes -= proposed.entry().size();
+        return true;
+    }
+
+    /** Removes proposals for slots that are now known to be chosen. Their votes need no counting. */
+    void removeChosen() {
+        while (!open.isEmpty() && open.firstKey() <= node.chosen()) {
+            bytes -= open.pollFirstEntry().getValue().entry().size();
+        }
+    }
+
+    /** Discards the votes of a peer. */
+    void forget(PeerId peer) {
+        all().forEach(proposed -> proposed.votes().remove(peer));
+    }
+}
