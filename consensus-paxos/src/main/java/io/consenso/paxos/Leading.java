@@ -6,10 +6,8 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
-import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
-import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.Message.Slots;
 import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.paxos.Peers.Peer;
@@ -38,20 +36,9 @@ final class Leading extends Phase {
     private final MembershipProposer members;
     private final OpenProposals open;
     private final Peers peers;
+    private final WitnessFeed witnesses;
     /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
     private final TreeMap<Long, Entry> fresh = new TreeMap<>();
-
-    /** Proposals that the witnesses have not received yet, without commands, by slot. */
-    private final TreeMap<Long, Entry> held = new TreeMap<>();
-
-    private final OldEntries old;
-    private final WitnessPace witnessPace;
-
-    /** The last slot in which this leader has proposed. */
-    private long lastProposed;
-
-    /** The last slot in which this leader has proposed something else than a no-op. */
-    private long lastValue;
 
     /** Slots for which the promises are not enough, because votes are damaged. More promises may arrive. */
     private final TreeSet<Long> undecidable = new TreeSet<>();
@@ -83,11 +70,10 @@ final class Leading extends Phase {
         this.promises = promises;
         peers = new Peers(node);
         open = new OpenProposals(node);
+        witnesses = new WitnessFeed(node, peers, open);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
-        old = new OldEntries(node.heartbeatNanos(), node.now());
-        witnessPace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
         handOver = new HandOver(node, learner, promises.ballot(), peers::heardAt, lease);
         members = new MembershipProposer(node, learner, promises, peers, this);
         nextSlot = node.chosen() + 1;
@@ -120,6 +106,10 @@ final class Leading extends Phase {
 
     HandOver handOver() {
         return handOver;
+    }
+
+    WitnessFeed witnesses() {
+        return witnesses;
     }
 
     Peers peers() {
@@ -211,8 +201,7 @@ final class Leading extends Phase {
         open.add(entry);
         ownVotes.add(new OwnVote(node().nextBatch(), slot));
         fresh.put(slot, entry);
-        lastProposed = Math.max(lastProposed, slot);
-        lastValue = kind == Entry.Kind.NOOP ? lastValue : Math.max(lastValue, slot);
+        witnesses.proposed(entry);
     }
 
     @Override
@@ -276,7 +265,7 @@ final class Leading extends Phase {
         Peer peer = peers.get(voter);
         peer.votedAt = node().now();
         peer.votedTo = Math.max(peer.votedTo, slot);
-        witnessPace.stored(voter, slot, node().now());
+        witnesses.stored(voter, slot);
     }
 
     /**
@@ -372,7 +361,7 @@ final class Leading extends Phase {
         }
         long round = reads.newest();
         for (PeerId peer : node().others()) {
-            long watermark = watermarkFor(peer);
+            long watermark = witnesses.watermarkFor(peer);
             node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
             peers.get(peer).sentChosen = watermark;
         }
@@ -397,7 +386,7 @@ final class Leading extends Phase {
         long bytes = 0;
         for (Proposed proposed : open.all()) {
             Entry entry = proposed.entry();
-            if (proposed.atNanos() > peer.lostUntil || proposed.votes().contains(voter) || isHeld(entry, voter)) {
+            if (proposed.atNanos() > peer.lostUntil || proposed.votes().contains(voter) || witnesses.isHeld(entry, voter)) {
                 continue;
             }
             bytes += entry.size();
@@ -407,7 +396,7 @@ final class Leading extends Phase {
             entries.add(node().isWitness(voter) ? entry.forWitness() : entry);
         }
         if (!entries.isEmpty()) {
-            accepts(entries, watermarkFor(voter)).forEach(message -> node().send(voter, message));
+            accepts(entries, witnesses.watermarkFor(voter)).forEach(message -> node().send(voter, message));
             peer.repeatedAt = node().now();
             peer.repeatedTo = entries.get(entries.size() - 1).index();
             peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, node().electionTimeoutNanos());
@@ -423,7 +412,7 @@ final class Leading extends Phase {
         peers.get(from).round = Math.max(peers.get(from).round, reply.round());
         if (reply.chosen() + node().options().slotsMax() < node().chosen()) {
             // A voter that is this far behind may not vote. It learns the values as fast as it can store them.
-            witnessPace.stored(from, reply.chosen(), node().now());
+            witnesses.stored(from, reply.chosen());
         }
         // The peer may have an old vote that no promise has reported. Its slot is not chosen, but quorum reads wait for
         // it, so the leader must propose in all slots up to it.
@@ -442,7 +431,7 @@ final class Leading extends Phase {
     void forgotten(PeerId peer) {
         promises.forgotten(peer);
         peers.forget(peer);
-        witnessPace.forget(peer);
+        witnesses.forget(peer);
         open.forget(peer);
     }
 
@@ -505,14 +494,12 @@ final class Leading extends Phase {
         members.proceed();
         if (!fresh.isEmpty()) {
             propose(fresh.values(), node().chosen(), false);
-            if (hasWitnesses()) {
-                fresh.forEach((slot, entry) -> held.put(slot, entry.forWitness()));
-            }
+            witnesses.hold(fresh.values());
             fresh.clear();
         }
-        old.update(lastProposed, node().now());
-        if (!held.isEmpty()) {
-            proposeToWitnesses();
+        List<Entry> released = witnesses.release();
+        if (!released.isEmpty()) {
+            propose(released, witnesses.watermarkForWitnesses(), true);
         }
         checkReadQuorums();
         if (lease.isEnabled()) {
@@ -550,7 +537,7 @@ final class Leading extends Phase {
 
     private void sendChosen(PeerId id) {
         Peer peer = peers.get(id);
-        long watermark = watermarkFor(id);
+        long watermark = witnesses.watermarkFor(id);
         if (peer.sentChosen < watermark) {
             node().send(id, new Message.Chosen(ballot(), watermark));
             peer.sentChosen = watermark;
@@ -567,83 +554,12 @@ final class Leading extends Phase {
         }
     }
 
-    private boolean hasWitnesses() {
-        return node().otherVoters().stream().anyMatch(node()::isWitness);
-    }
-
-    /** Sends the witnesses the proposals that the voters with data have stored, except those that are late. */
-    private void proposeToWitnesses() {
-        List<Entry> released = new ArrayList<>();
-        while (!held.isEmpty() && isStoredByOthers(held.firstKey())) {
-            witnessPace.released(held.firstKey(), node().now());
-            released.add(held.pollFirstEntry().getValue());
-        }
-        if (!released.isEmpty()) {
-            propose(released, watermarkForWitnesses(), true);
-        }
-    }
-
-    /** Returns whether a voter with data has stored the proposal, and all others that are not late. */
-    private boolean isStoredByOthers(long slot) {
-        Proposed proposed = open.get(slot);
-        if (proposed == null) {
-            return true;
-        }
-        boolean isStored = false;
-        for (PeerId voter : node().quorumsAt(slot).voters()) {
-            if (!node().isWitness(voter)) {
-                boolean hasVoted = proposed.votes().contains(voter);
-                isStored |= hasVoted;
-                if (!hasVoted && slot > lastWithout(voter)) {
-                    return false;
-                }
-            }
-        }
-        return isStored;
-    }
-
-    /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */
-    private long lastWithout(PeerId voter) {
-        long heardAt = peers.heardAt(voter);
-        return isLate(voter) ? witnessPace.limit(voter, heardAt, node().now()) : old.last();
-    }
-
-    private boolean isLate(PeerId voter) {
-        return peers.get(voter).votedTo < old.last();
-    }
-
-    private boolean isHeld(Entry entry, PeerId voter) {
-        return held.containsKey(entry.index()) && node().isWitness(voter);
-    }
-
-    /** Returns how far the peer may know the log to be chosen. */
-    long watermarkFor(PeerId peer) {
-        return node().isWitness(peer) ? watermarkForWitnesses() : node().chosen();
-    }
-
-    /**
-     * Returns the last slot up to which the voters with data durably know the log to be chosen, except those that are
-     * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no values to send.
-     */
-    private long watermarkForWitnesses() {
-        long watermark = isLate(node().self()) ? node().chosen() : node().durableChosen();
-        // A leader that has lost its vote is not asked after an election, so a voter must know as much.
-        long anywhere = node().isVoter() ? node().durableChosen() : 0;
-        for (PeerId voter : node().otherVoters()) {
-            if (!node().isWitness(voter)) {
-                anywhere = Math.max(anywhere, peers.get(voter).durablyKnown);
-                watermark = isLate(voter) ? watermark : Math.min(watermark, peers.get(voter).durablyKnown);
-            }
-        }
-        return Math.min(watermark, anywhere);
-    }
-
     /**
      * Proposes a no-op if the witnesses do not know yet that the last commands are chosen. The votes for it report what
      * the voters durably know.
      */
     private void informWitnesses() {
-        if (hasWitnesses() && isIdle() && watermarkForWitnesses() < lastValue && mayProposeNext()) {
+        if (witnesses.isWatermarkBehind() && mayProposeNext()) {
             proposeNext(Entry.Kind.NOOP, Bytes.EMPTY);
         }
     }

@@ -1,0 +1,145 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.PeerId;
+import io.consenso.engine.parts.OldEntries;
+import io.consenso.engine.parts.WitnessPace;
+import io.consenso.paxos.OpenProposals.Proposed;
+import io.consenso.spi.Entry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Decides when the witnesses receive a proposal, and how far they may know the log to be chosen. A witness has no
+ * commands to pass on, so it must stay behind the voters with data. See {@link OldEntries} and {@link WitnessPace}.
+ */
+final class WitnessFeed {
+    private final Node node;
+    private final Peers peers;
+    private final OpenProposals open;
+    private final OldEntries old;
+    private final WitnessPace pace;
+
+    /** Proposals that the witnesses have not received yet, without commands, by slot. */
+    private final TreeMap<Long, Entry> held = new TreeMap<>();
+
+    /** The last slot in which this leader has proposed. */
+    private long lastProposed;
+
+    /** The last slot in which this leader has proposed something else than a no-op. */
+    private long lastValue;
+
+    WitnessFeed(Node node, Peers peers, OpenProposals open) {
+        this.node = node;
+        this.peers = peers;
+        this.open = open;
+        old = new OldEntries(node.heartbeatNanos(), node.now());
+        pace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
+    }
+
+    void proposed(Entry entry) {
+        lastProposed = Math.max(lastProposed, entry.index());
+        lastValue = entry.kind() == Entry.Kind.NOOP ? lastValue : Math.max(lastValue, entry.index());
+    }
+
+    /** Records that a voter has stored the log up to this slot. */
+    void stored(PeerId voter, long slot) {
+        pace.stored(voter, slot, node.now());
+    }
+
+    void forget(PeerId peer) {
+        pace.forget(peer);
+    }
+
+    /** Keeps proposals that were sent to the voters with data, until {@link #release} returns them. */
+    void hold(Collection<Entry> entries) {
+        if (hasWitnesses()) {
+            entries.forEach(entry -> held.put(entry.index(), entry.forWitness()));
+        }
+    }
+
+    /** Returns whether the voter is a witness that must not receive the proposal yet. */
+    boolean isHeld(Entry entry, PeerId voter) {
+        return held.containsKey(entry.index()) && node.isWitness(voter);
+    }
+
+    /**
+     * Removes and returns the held proposals that the voters with data have stored, except those voters that are late.
+     * Call this in every poll.
+     */
+    List<Entry> release() {
+        old.update(lastProposed, node.now());
+        if (held.isEmpty()) {
+            return List.of();
+        }
+        List<Entry> released = new ArrayList<>();
+        while (!held.isEmpty() && isStoredByOthers(held.firstKey())) {
+            pace.released(held.firstKey(), node.now());
+            released.add(held.pollFirstEntry().getValue());
+        }
+        return released;
+    }
+
+    /** Returns whether a voter with data has stored the proposal, and all others that are not late. */
+    private boolean isStoredByOthers(long slot) {
+        Proposed proposed = open.get(slot);
+        if (proposed == null) {
+            return true;
+        }
+        boolean isStored = false;
+        for (PeerId voter : node.quorumsAt(slot).voters()) {
+            if (!node.isWitness(voter)) {
+                boolean hasVoted = proposed.votes().contains(voter);
+                isStored |= hasVoted;
+                if (!hasVoted && slot > lastWithout(voter)) {
+                    return false;
+                }
+            }
+        }
+        return isStored;
+    }
+
+    /** Returns the last slot whose proposal the witnesses may receive without the vote of this voter. */
+    private long lastWithout(PeerId voter) {
+        long heardAt = peers.heardAt(voter);
+        return isLate(voter) ? pace.limit(voter, heardAt, node.now()) : old.last();
+    }
+
+    private boolean isLate(PeerId voter) {
+        return peers.get(voter).votedTo < old.last();
+    }
+
+    /** Returns how far the peer may know the log to be chosen. */
+    long watermarkFor(PeerId peer) {
+        return node.isWitness(peer) ? watermarkForWitnesses() : node.chosen();
+    }
+
+    /**
+     * Returns the last slot up to which the voters with data durably know the log to be chosen, except those that are
+     * late. If a witness knew more, a restarted replica would have to learn it, and the witness has no values to send.
+     */
+    long watermarkForWitnesses() {
+        long watermark = isLate(node.self()) ? node.chosen() : node.durableChosen();
+        // A leader that has lost its vote is not asked after an election, so a voter must know as much.
+        long anywhere = node.isVoter() ? node.durableChosen() : 0;
+        for (PeerId voter : node.otherVoters()) {
+            if (!node.isWitness(voter)) {
+                anywhere = Math.max(anywhere, peers.get(voter).durablyKnown);
+                watermark = isLate(voter) ? watermark : Math.min(watermark, peers.get(voter).durablyKnown);
+            }
+        }
+        return Math.min(watermark, anywhere);
+    }
+
+    /** Returns whether there are witnesses that may not know yet that the last commands are chosen. */
+    boolean isWatermarkBehind() {
+        return hasWitnesses() && open.isEmpty() && watermarkForWitnesses() < lastValue;
+    }
+
+    private boolean hasWitnesses() {
+        return node.otherVoters().stream().anyMatch(node::isWitness);
+    }
+}
