@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +36,7 @@ final class Leading extends Phase {
     private final OpenProposals open;
     private final Peers peers;
     private final WitnessFeed witnesses;
-    /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
-    private final TreeMap<Long, Entry> fresh = new TreeMap<>();
+    private final Replication replication;
 
     /** Slots for which the promises are not enough, because votes are damaged. More promises may arrive. */
     private final TreeSet<Long> undecidable = new TreeSet<>();
@@ -71,6 +69,7 @@ final class Leading extends Phase {
         peers = new Peers(node);
         open = new OpenProposals(node);
         witnesses = new WitnessFeed(node, peers, open);
+        replication = new Replication(node, promises.ballot(), peers, witnesses);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
@@ -200,8 +199,7 @@ final class Leading extends Phase {
         acceptor.voteForOwn(entry);
         open.add(entry);
         ownVotes.add(new OwnVote(node().nextBatch(), slot));
-        fresh.put(slot, entry);
-        witnesses.proposed(entry);
+        replication.add(entry);
     }
 
     @Override
@@ -218,14 +216,6 @@ final class Leading extends Phase {
                 proposeNext(Entry.Kind.COMMANDS, proposal.payload());
             }
         }
-    }
-
-    private List<Message.Accept> accepts(Collection<Entry> entries, long watermark) {
-        List<Message.Accept> messages = new ArrayList<>(1);
-        for (List<Entry> message : EntryLists.split(entries, node().options().entriesBytesMax())) {
-            messages.add(new Message.Accept(ballot(), watermark, message));
-        }
-        return messages;
     }
 
     @Override
@@ -359,12 +349,7 @@ final class Leading extends Phase {
         if (lease.isEnabled()) {
             lease.sent(reads.next());
         }
-        long round = reads.newest();
-        for (PeerId peer : node().others()) {
-            long watermark = witnesses.watermarkFor(peer);
-            node().send(peer, new Message.Heartbeat(ballot(), watermark, round));
-            peers.get(peer).sentChosen = watermark;
-        }
+        replication.heartbeat(reads.newest());
     }
 
     /**
@@ -396,7 +381,7 @@ final class Leading extends Phase {
             entries.add(node().isWitness(voter) ? entry.forWitness() : entry);
         }
         if (!entries.isEmpty()) {
-            accepts(entries, witnesses.watermarkFor(voter)).forEach(message -> node().send(voter, message));
+            replication.sendAgain(voter, entries);
             peer.repeatedAt = node().now();
             peer.repeatedTo = entries.get(entries.size() - 1).index();
             peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, node().electionTimeoutNanos());
@@ -492,15 +477,7 @@ final class Leading extends Phase {
         open.removeChosen();
         takeOver();
         members.proceed();
-        if (!fresh.isEmpty()) {
-            propose(fresh.values(), node().chosen(), false);
-            witnesses.hold(fresh.values());
-            fresh.clear();
-        }
-        List<Entry> released = witnesses.release();
-        if (!released.isEmpty()) {
-            propose(released, witnesses.watermarkForWitnesses(), true);
-        }
+        replication.sendProposals();
         checkReadQuorums();
         if (lease.isEnabled()) {
             // Other voters may decide now than at the last reply.
@@ -511,7 +488,7 @@ final class Leading extends Phase {
             confirmReads();
         }
         if (open.isEmpty()) {
-            node().others().forEach(this::sendChosen);
+            replication.sendChosen();
             if (!node().isVoter() && node().membership().change().isEmpty()) {
                 handOver.leave();
             }
@@ -533,25 +510,6 @@ final class Leading extends Phase {
     /** Returns whether enough voters of the next slots have promised. */
     private boolean hasPromises() {
         return node().quorums().isQ1(promises.from());
-    }
-
-    private void sendChosen(PeerId id) {
-        Peer peer = peers.get(id);
-        long watermark = witnesses.watermarkFor(id);
-        if (peer.sentChosen < watermark) {
-            node().send(id, new Message.Chosen(ballot(), watermark));
-            peer.sentChosen = watermark;
-        }
-    }
-
-    private void propose(Collection<Entry> entries, long watermark, boolean toWitnesses) {
-        List<Message.Accept> messages = accepts(entries, watermark);
-        for (PeerId voter : node().otherVoters()) {
-            if (node().isWitness(voter) == toWitnesses) {
-                messages.forEach(message -> node().send(voter, message));
-                peers.get(voter).sentChosen = watermark;
-            }
-        }
     }
 
     /**

@@ -307,9 +307,9 @@ final class PaxosMutants {
                 mutant(
                         "watermark-covers-proposals",
                         "A watermark covers only chosen slots, not proposed ones.",
-                        "Leading",
-                        "new Message.Accept(ballot(), watermark, message)",
-                        "new Message.Accept(ballot(), message.get(message.size() - 1).index(), message)"),
+                        "Replication",
+                        "new Message.Accept(ballot, watermark, message)",
+                        "new Message.Accept(ballot, message.get(message.size() - 1).index(), message)"),
                 mutant(
                         "same-without-comparing-ballots",
                         "The record of the requesting replica is confirmed only if the ballots are equal.",

@@ -1,0 +1,92 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.PeerId;
+import io.consenso.paxos.Peers.Peer;
+import io.consenso.spi.Entry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Sends the proposals, heartbeats and watermarks of one leader. */
+final class Replication {
+    private final Node node;
+    private final long ballot;
+    private final Peers peers;
+    private final WitnessFeed witnesses;
+
+    /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
+    private final TreeMap<Long, Entry> fresh = new TreeMap<>();
+
+    Replication(Node node, long ballot, Peers peers, WitnessFeed witnesses) {
+        this.node = node;
+        this.ballot = ballot;
+        this.peers = peers;
+        this.witnesses = witnesses;
+    }
+
+    /** Adds a proposal to those that {@link #sendProposals} sends. */
+    void add(Entry entry) {
+        fresh.put(entry.index(), entry);
+        witnesses.proposed(entry);
+    }
+
+    /** Sends the new proposals to the voters with data, and to the witnesses those that they may have now. */
+    void sendProposals() {
+        if (!fresh.isEmpty()) {
+            propose(fresh.values(), node.chosen(), false);
+            witnesses.hold(fresh.values());
+            fresh.clear();
+        }
+        List<Entry> released = witnesses.release();
+        if (!released.isEmpty()) {
+            propose(released, witnesses.watermarkForWitnesses(), true);
+        }
+    }
+
+    private void propose(Collection<Entry> entries, long watermark, boolean toWitnesses) {
+        List<Message.Accept> messages = accepts(entries, watermark);
+        for (PeerId voter : node.otherVoters()) {
+            if (node.isWitness(voter) == toWitnesses) {
+                messages.forEach(message -> node.send(voter, message));
+                peers.get(voter).sentChosen = watermark;
+            }
+        }
+    }
+
+    /** Sends proposals to one voter again. */
+    void sendAgain(PeerId voter, List<Entry> entries) {
+        accepts(entries, witnesses.watermarkFor(voter)).forEach(message -> node.send(voter, message));
+    }
+
+    private List<Message.Accept> accepts(Collection<Entry> entries, long watermark) {
+        List<Message.Accept> messages = new ArrayList<>(1);
+        for (List<Entry> message : EntryLists.split(entries, node.options().entriesBytesMax())) {
+            messages.add(new Message.Accept(ballot, watermark, message));
+        }
+        return messages;
+    }
+
+    /** Sends a heartbeat with this round of reads to every peer. */
+    void heartbeat(long round) {
+        for (PeerId peer : node.others()) {
+            long watermark = witnesses.watermarkFor(peer);
+            node.send(peer, new Message.Heartbeat(ballot, watermark, round));
+            peers.get(peer).sentChosen = watermark;
+        }
+    }
+
+    /** Sends the watermark to every peer to which no other message has carried it. */
+    void sendChosen() {
+        for (PeerId id : node.others()) {
+            Peer peer = peers.get(id);
+            long watermark = witnesses.watermarkFor(id);
+            if (peer.sentChosen < watermark) {
+                node.send(id, new Message.Chosen(ballot, watermark));
+                peer.sentChosen = watermark;
+            }
+        }
+    }
+}
