@@ -9,16 +9,13 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.paxos.Message.Slots;
-import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Phase 2: leads the group until another replica prepares a higher ballot. The leader first completes all slots in
@@ -37,6 +34,7 @@ final class Leading extends Phase {
     private final Peers peers;
     private final WitnessFeed witnesses;
     private final Replication replication;
+    private final Retransmission retransmission;
 
     /** Slots for which the promises are not enough, because votes are damaged. More promises may arrive. */
     private final TreeSet<Long> undecidable = new TreeSet<>();
@@ -70,6 +68,7 @@ final class Leading extends Phase {
         open = new OpenProposals(node);
         witnesses = new WitnessFeed(node, peers, open);
         replication = new Replication(node, promises.ballot(), peers, witnesses);
+        retransmission = new Retransmission(node, peers, open, witnesses, replication);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
         reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
         readQuorums = node.quorums();
@@ -235,7 +234,7 @@ final class Leading extends Phase {
         heard(from, accepted.chosen());
         peers.get(from).durablyKnown = Math.max(peers.get(from).durablyKnown, accepted.chosen());
         for (Slots slots : accepted.slots()) {
-            peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));
+            retransmission.beforeVote(from, slots.last());
             voted(from, slots.last());
             long slot = open.slotAfter(slots.first() - 1);
             while (slot != 0 && slot <= slots.last()) {
@@ -243,12 +242,7 @@ final class Leading extends Phase {
                 slot = open.slotAfter(slot);
             }
         }
-        long repeated = peers.get(from).repeatedTo;
-        if (accepted.slots().stream().anyMatch(slots -> slots.first() <= repeated && repeated <= slots.last())) {
-            // The message with lost proposals has arrived, so the next one can follow at once.
-            peers.get(from).repeatedTo = 0;
-            repeatLost(from);
-        }
+        retransmission.afterVotes(from, accepted.slots());
     }
 
     private void voted(PeerId voter, long slot) {
@@ -256,15 +250,6 @@ final class Leading extends Phase {
         peer.votedAt = node().now();
         peer.votedTo = Math.max(peer.votedTo, slot);
         witnesses.stored(voter, slot);
-    }
-
-    /**
-     * Returns twice the time that this vote took, but at least a heartbeat interval and at most an election timeout. On
-     * a slow link, a proposal is not lost just because a heartbeat interval has passed.
-     */
-    private long repeatAfterNanos(@Nullable Proposed voted) {
-        long took = voted == null ? 0 : node().now() - voted.atNanos();
-        return Math.min(Math.max(2 * took, node().heartbeatNanos()), node().electionTimeoutNanos());
     }
 
     private void vote(long slot, PeerId voter) {
@@ -319,7 +304,7 @@ final class Leading extends Phase {
         if (node().now() >= heartbeatAt) {
             heartbeatAt = node().now() + node().heartbeatNanos();
             heartbeat();
-            node().otherVoters().forEach(this::repeat);
+            node().otherVoters().forEach(retransmission::repeat);
             informWitnesses();
             handOver.tick();
             if (!undecidable.isEmpty() || !hasPromises()) {
@@ -352,42 +337,6 @@ final class Leading extends Phase {
         replication.heartbeat(reads.newest());
     }
 
-    /**
-     * Sends the proposals again that the voter has not voted for in time. The interval doubles until the voter votes.
-     */
-    private void repeat(PeerId voter) {
-        Peer peer = peers.get(voter);
-        long lostUntil = node().now() - peer.repeatAfterNanos;
-        if (peer.repeatedAt <= lostUntil) {
-            peer.lostUntil = lostUntil;
-            repeatLost(voter);
-        }
-    }
-
-    /** Sends one message with lost proposals. */
-    private void repeatLost(PeerId voter) {
-        Peer peer = peers.get(voter);
-        List<Entry> entries = new ArrayList<>();
-        long bytes = 0;
-        for (Proposed proposed : open.all()) {
-            Entry entry = proposed.entry();
-            if (proposed.atNanos() > peer.lostUntil || proposed.votes().contains(voter) || witnesses.isHeld(entry, voter)) {
-                continue;
-            }
-            bytes += entry.size();
-            if (!entries.isEmpty() && bytes > node().options().entriesBytesMax()) {
-                break;
-            }
-            entries.add(node().isWitness(voter) ? entry.forWitness() : entry);
-        }
-        if (!entries.isEmpty()) {
-            replication.sendAgain(voter, entries);
-            peer.repeatedAt = node().now();
-            peer.repeatedTo = entries.get(entries.size() - 1).index();
-            peer.repeatAfterNanos = Math.min(peer.repeatAfterNanos * 2, node().electionTimeoutNanos());
-        }
-    }
-
     @Override
     void onHeartbeatReply(PeerId from, Message.HeartbeatReply reply) {
         if (reply.ballot() != ballot()) {
@@ -407,9 +356,7 @@ final class Leading extends Phase {
 
     @Override
     void disconnected(PeerId peer) {
-        if (peers.contains(peer)) {
-            peers.get(peer).repeatAfterNanos = node().heartbeatNanos();
-        }
+        retransmission.disconnected(peer);
     }
 
     @Override

@@ -286,8 +286,8 @@ final class PaxosMutants {
                 mutant(
                         "proposal-changes-when-repeated",
                         "Each slot has only one value per ballot.",
-                        "Leading",
-                        "entries.add(node().isWitness(voter) ? entry.forWitness() : entry); } if (!entries.isEmpty()) {",
+                        "Retransmission",
+                        "entries.add(node.isWitness(voter) ? entry.forWitness() : entry); } if (!entries.isEmpty()) {",
                         """
                         entries.add(new Entry(entry.index(), entry.epoch(), Entry.Kind.NOOP, Bytes.EMPTY));
                         }
@@ -718,9 +718,9 @@ final class PaxosMutants {
                 mutant(
                         "votes-delay-repetition",
                         "Votes for some proposals do not delay the repetition of the lost ones.",
-                        "Leading",
-                        "peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last()));",
-                        "peers.get(from).repeatAfterNanos = repeatAfterNanos(open.get(slots.last())); peers.get(from).repeatedAt = node().now();",
+                        "Retransmission",
+                        "peers.get(voter).repeatAfterNanos = repeatAfterNanos(open.get(slot));",
+                        "peers.get(voter).repeatAfterNanos = repeatAfterNanos(open.get(slot)); peers.get(voter).repeatedAt = node.now();",
                         "PhaseTwoScenarioTest#aLostProposalIsRepeatedWhileVotesForLaterOnesArrive"),
                 mutant(
                         "candidate-delays-others-for-ever",
