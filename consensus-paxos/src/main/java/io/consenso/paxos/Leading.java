@@ -7,7 +7,6 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.parts.ReadLease;
-import io.consenso.engine.parts.ReadRounds;
 import io.consenso.paxos.Message.Slots;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
@@ -25,9 +24,7 @@ final class Leading extends Phase {
     private final Learner learner;
     private final Acceptor acceptor;
     private final Promises promises;
-    private final ReadLease lease;
-    private final ReadRounds reads;
-    private WindowQuorums readQuorums;
+    private final LeaderReads reads;
     private final HandOver handOver;
     private final MembershipProposer members;
     private final OpenProposals open;
@@ -69,16 +66,15 @@ final class Leading extends Phase {
         witnesses = new WitnessFeed(node, peers, open);
         replication = new Replication(node, promises.ballot(), peers, witnesses);
         retransmission = new Retransmission(node, peers, open, witnesses, replication);
-        lease = new ReadLease(node.options().leaseTerms(), node::now);
-        reads = new ReadRounds(node::chosen, new ReadAnswers(), lease);
-        readQuorums = node.quorums();
+        ReadLease lease = new ReadLease(node.options().leaseTerms(), node::now);
+        reads = new LeaderReads(node, peers, replication, lease);
         handOver = new HandOver(node, learner, promises.ballot(), peers::heardAt, lease);
         members = new MembershipProposer(node, learner, promises, peers, this);
         nextSlot = node.chosen() + 1;
         takeOverTo = Math.max(node.records().last(), promises.last());
         lastProgressAt = node.now();
         takeOver();
-        heartbeat();
+        reads.heartbeat();
         heartbeatAt = node.now() + node.heartbeatNanos();
     }
 
@@ -303,7 +299,7 @@ final class Leading extends Phase {
     void tick() {
         if (node().now() >= heartbeatAt) {
             heartbeatAt = node().now() + node().heartbeatNanos();
-            heartbeat();
+            reads.heartbeat();
             node().otherVoters().forEach(retransmission::repeat);
             informWitnesses();
             handOver.tick();
@@ -326,24 +322,12 @@ final class Leading extends Phase {
         }
     }
 
-    /**
-     * Sends a heartbeat to every peer. Reads call this method often, so it must not restart the heartbeat timer. Lost
-     * messages are sent again only when that timer ends.
-     */
-    private void heartbeat() {
-        if (lease.isEnabled()) {
-            lease.sent(reads.next());
-        }
-        replication.heartbeat(reads.newest());
-    }
-
     @Override
     void onHeartbeatReply(PeerId from, Message.HeartbeatReply reply) {
         if (reply.ballot() != ballot()) {
             return;
         }
         heard(from, reply.chosen());
-        peers.get(from).round = Math.max(peers.get(from).round, reply.round());
         if (reply.chosen() + node().options().slotsMax() < node().chosen()) {
             // A voter that is this far behind may not vote. It learns the values as fast as it can store them.
             witnesses.stored(from, reply.chosen());
@@ -351,7 +335,7 @@ final class Leading extends Phase {
         // The peer may have an old vote that no promise has reported. Its slot is not chosen, but quorum reads wait for
         // it, so the leader must propose in all slots up to it.
         takeOverTo = Math.max(takeOverTo, reply.last());
-        confirmReads();
+        reads.answered(from, reply.round());
     }
 
     @Override
@@ -381,58 +365,16 @@ final class Leading extends Phase {
         reads.add(from, request.request());
     }
 
-    /**
-     * Starts the reads again if other voters decide than at their start. Otherwise the answers might come from voters
-     * that have not noticed a new leader.
-     */
-    private void checkReadQuorums() {
-        if (!readQuorums.equals(node().quorums())) {
-            readQuorums = node().quorums();
-            reads.restart();
-        }
-    }
-
-    private void confirmReads() {
-        checkReadQuorums();
-        long round = node().quorums()
-                .reachedAgainstElections(peer -> peer.equals(node().self()) ? reads.newest() : peers.get(peer).round);
-        lease.confirmed(round);
-        reads.confirm(round);
-    }
-
-    /** Sends the answer to a read to this replica or to the peer that asked. */
-    private final class ReadAnswers implements ReadRounds.Answers {
-        @Override
-        public void grant(ReadRounds.Reader reader, long index) {
-            reader.from()
-                    .ifPresentOrElse(
-                            peer -> node().send(peer, new Message.ReadIndexReply(reader.id(), index)),
-                            () -> node().outbox().grant(reader.id(), index));
-        }
-
-        @Override
-        public void refuse(ReadRounds.Reader reader) {
-            reader.from()
-                    .ifPresentOrElse(
-                            peer -> node().send(peer, new Message.ReadIndexRefused(reader.id())),
-                            () -> node().outbox().refuseRead(reader.id()));
-        }
-    }
-
     @Override
     void beforePoll() {
         open.removeChosen();
         takeOver();
         members.proceed();
         replication.sendProposals();
-        checkReadQuorums();
-        if (lease.isEnabled()) {
-            // Other voters may decide now than at the last reply.
-            confirmReads();
-        }
-        if (hasAuthority() && reads.open()) {
-            heartbeat();
-            confirmReads();
+        reads.beforePoll();
+        if (hasAuthority()) {
+            // Heartbeats for reads must not restart the timer, because only its end repeats lost messages.
+            reads.open();
         }
         if (open.isEmpty()) {
             replication.sendChosen();

@@ -416,8 +416,8 @@ final class MembershipMutants {
                 mutant(
                         "read-confirmed-by-old-voters",
                         "If other voters decide than at the start of a read, the read starts again.",
-                        "paxos/Leading",
-                        "reads.restart();",
+                        "paxos/LeaderReads",
+                        "rounds.restart();",
                         "",
                         "LeaderAuthorityTest#anAnswerOfANewVoterCountsOnlyIfItDecidesWhenTheReadStarts"),
                 mutant(
@@ -438,8 +438,8 @@ final class MembershipMutants {
                         "hand-over-without-authority",
                         "A leader hands over only when no earlier leader can have a lease.",
                         "paxos/Leading",
-                        "if (hasAuthority()) {",
-                        "if (hasPromises()) {",
+                        "if (hasAuthority()) { handOver",
+                        "if (hasPromises()) { handOver",
                         "LeaderAuthorityTest#aLeaderHandsOverOnlyWhenItKnowsWhatTheNewVotersHaveChosen"),
                 mutant(
                         "new-voters-not-asked",

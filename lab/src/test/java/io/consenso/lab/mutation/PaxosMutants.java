@@ -556,9 +556,9 @@ final class PaxosMutants {
                 mutant(
                         "read-without-a-round",
                         "A leader answers a read after a quorum has confirmed that it still leads.",
-                        "Leading",
-                        "reads.confirm(round);",
-                        "reads.confirm(reads.newest());"),
+                        "LeaderReads",
+                        "rounds.confirm(round);",
+                        "rounds.confirm(rounds.newest());"),
                 mutant(
                         "read-confirmed-by-too-few",
                         "A read needs so many confirmations that no other replica can be elected without one of these voters.",
@@ -576,8 +576,8 @@ final class PaxosMutants {
                         "read-before-the-take-over",
                         "A new leader serves no read before the slots of earlier leaders are chosen.",
                         "Leading",
-                        "hasAuthority() && reads.open()",
-                        "reads.open()"),
+                        "reads.beforePoll(); if (hasAuthority()) {",
+                        "reads.beforePoll(); {"),
                 mutant(
                         "follower-reads-by-itself",
                         "A follower asks the leader for the index of a read.",
@@ -712,8 +712,8 @@ final class PaxosMutants {
                         "reads-delay-repetition",
                         "Frequent reads do not delay the repetition of lost proposals.",
                         "Leading",
-                        "heartbeat(); confirmReads();",
-                        "heartbeat(); heartbeatAt = node().now() + node().heartbeatNanos(); confirmReads();",
+                        "void read(long readId) {",
+                        "void read(long readId) { heartbeatAt = node().now() + node().heartbeatNanos();",
                         "PaxosEngineContractTest#aLostProposalIsRepeatedHoweverOftenReadsCome"),
                 mutant(
                         "votes-delay-repetition",

@@ -1,0 +1,115 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.PeerId;
+import io.consenso.engine.parts.ReadLease;
+import io.consenso.engine.parts.ReadRounds;
+import io.consenso.paxos.Peers.Peer;
+
+/**
+ * Serves the linearizable reads of one leader. A read waits for a round of heartbeats that prevents any election, or
+ * relies on the lease that such rounds extend.
+ */
+final class LeaderReads implements ReadRounds.Answers {
+    private final Node node;
+    private final Peers peers;
+    private final Replication replication;
+    private final ReadLease lease;
+    private final ReadRounds rounds;
+    private WindowQuorums quorums;
+
+    LeaderReads(Node node, Peers peers, Replication replication, ReadLease lease) {
+        this.node = node;
+        this.peers = peers;
+        this.replication = replication;
+        this.lease = lease;
+        rounds = new ReadRounds(node::chosen, this, lease);
+        quorums = node.quorums();
+    }
+
+    void add(long readId) {
+        rounds.add(readId);
+    }
+
+    void addByLease(long readId) {
+        rounds.addByLease(readId);
+    }
+
+    void add(PeerId from, long request) {
+        rounds.add(from, request);
+    }
+
+    /** Sends a heartbeat with the newest round to every peer. With a lease, each heartbeat is a new round. */
+    void heartbeat() {
+        if (lease.isEnabled()) {
+            lease.sent(rounds.next());
+        }
+        replication.heartbeat(rounds.newest());
+    }
+
+    /** Records the answer to a heartbeat, and grants the reads that it confirms. */
+    void answered(PeerId from, long round) {
+        Peer peer = peers.get(from);
+        peer.round = Math.max(peer.round, round);
+        confirm();
+    }
+
+    /** Follows a change of the voters. Call this in every poll, before {@link #open}. */
+    void beforePoll() {
+        checkQuorums();
+        if (lease.isEnabled()) {
+            // Other voters may decide now than at the last reply.
+            confirm();
+        }
+    }
+
+    /** Starts a round for the waiting reads, or grants them by the lease. */
+    void open() {
+        if (rounds.open()) {
+            heartbeat();
+            confirm();
+        }
+    }
+
+    /**
+     * Starts the reads again if other voters decide than at their start. Otherwise the answers might come from voters
+     * that have not noticed a new leader.
+     */
+    private void checkQuorums() {
+        if (!quorums.equals(node.quorums())) {
+            quorums = node.quorums();
+            rounds.restart();
+        }
+    }
+
+    private void confirm() {
+        checkQuorums();
+        long round = node.quorums()
+                .reachedAgainstElections(peer -> peer.equals(node.self()) ? rounds.newest() : peers.get(peer).round);
+        lease.confirmed(round);
+        rounds.confirm(round);
+    }
+
+    void refuseAll() {
+        rounds.refuseAll();
+    }
+
+    @Override
+    public void grant(ReadRounds.Reader reader, long index) {
+        if (reader.from().isPresent()) {
+            node.send(reader.from().get(), new Message.ReadIndexReply(reader.id(), index));
+        } else {
+            node.outbox().grant(reader.id(), index);
+        }
+    }
+
+    @Override
+    public void refuse(ReadRounds.Reader reader) {
+        if (reader.from().isPresent()) {
+            node.send(reader.from().get(), new Message.ReadIndexRefused(reader.id()));
+        } else {
+            node.outbox().refuseRead(reader.id());
+        }
+    }
+}
