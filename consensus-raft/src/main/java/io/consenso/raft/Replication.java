@@ -8,8 +8,6 @@ import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.parts.CatchUpPace;
-import io.consenso.engine.parts.OldEntries;
-import io.consenso.engine.parts.WitnessPace;
 import io.consenso.spi.Entry;
 import java.util.Arrays;
 import java.util.Collection;
@@ -24,8 +22,7 @@ final class Replication {
     private final Node node;
     private final Map<PeerId, PeerProgress> peers = new LinkedHashMap<>();
 
-    private final OldEntries old;
-    private final WitnessPace witnessPace;
+    private final WitnessFeed witnesses;
 
     /** When a member without a vote may receive its next entries, if one waits for that. */
     private long wakeAtNanos = Long.MAX_VALUE;
@@ -34,8 +31,7 @@ final class Replication {
     Replication(Node node) {
         this.node = node;
         long next = node.log().lastIndex() + 1;
-        old = new OldEntries(node.options().heartbeatInterval().toNanos(), node.now());
-        witnessPace = new WitnessPace(old, node.electionTimeoutNanos(), node.now());
+        witnesses = new WitnessFeed(node, this::peer);
         for (PeerId peer : node.memberships().everyone()) {
             peers.put(peer, new PeerProgress(peer, node.isWitness(peer), node.options(), next, node.now()));
         }
@@ -51,7 +47,7 @@ final class Replication {
         for (PeerProgress peer : peers.values()) {
             if (!membership.contains(peer.peer())) {
                 peer.removedAt(membership.index());
-                witnessPace.forget(peer.peer());
+                witnesses.forget(peer.peer());
             }
         }
         for (PeerId member : membership.members().keySet()) {
@@ -123,7 +119,7 @@ final class Replication {
      * method runs again when the last entry is committed.
      */
     void replicate() {
-        old.update(node.log().lastIndex(), node.now());
+        witnesses.beforePoll();
         wakeAtNanos = Long.MAX_VALUE;
         boolean isQuiet = node.log().lastIndex() == node.commitIndex();
         for (PeerProgress peer : peers.values()) {
@@ -136,37 +132,12 @@ final class Replication {
         }
     }
 
-    /**
-     * Returns the last entry that a witness may receive: the last one that all voters with data have stored, except those
-     * that are late. See {@link OldEntries} and {@link WitnessPace}.
-     */
-    private long lastForWitnesses() {
-        long everywhere = Long.MAX_VALUE;
-        long anywhere = 0;
-        List<PeerId> withData = node.quorum().voterSets().stream()
-                .flatMap(Set::stream)
-                .filter(voter -> !node.isWitness(voter))
-                .toList();
-        for (PeerId voter : withData) {
-            boolean isSelf = voter.equals(node.self());
-            long stored = isSelf ? node.log().durableIndex() : peer(voter).match();
-            long heardAt = isSelf ? node.now() : peer(voter).heardAt();
-            witnessPace.stored(voter, stored, node.now());
-            anywhere = Math.max(anywhere, stored);
-            everywhere =
-                    Math.min(everywhere, stored < old.last() ? witnessPace.limit(voter, heardAt, node.now()) : stored);
-        }
-        long last = Math.min(everywhere, anywhere);
-        witnessPace.released(last, node.now());
-        return last;
-    }
-
     long wakeAtNanos() {
         return wakeAtNanos;
     }
 
     private void replicate(PeerProgress peer) {
-        long last = peer.isWitness() ? lastForWitnesses() : node.log().lastIndex();
+        long last = witnesses.lastFor(peer);
         if (peer.mayAppend(last) && isBehindLog(peer)) {
             offer(peer);
         } else if (peer.mayAppend(last) && !node.quorum().others().contains(peer.peer())) {
@@ -211,7 +182,7 @@ final class Replication {
         }
         long wanted = Math.min(peer.lastWanted(), last) - peer.next() + 1;
         List<Entry> sent = wanted < entries.size() ? entries.subList(0, (int) wanted) : entries;
-        append(peer, peer.isWitness() ? sent.stream().map(Entry::forWitness).toList() : sent);
+        append(peer, witnesses.entriesFor(peer, sent));
         return sent;
     }
 
@@ -314,7 +285,7 @@ final class Replication {
      */
     void forgotten(PeerId id) {
         PeerProgress lost = peers.get(id);
-        witnessPace.forget(id);
+        witnesses.forget(id);
         if (lost != null && !lost.isRemoved()) {
             peers.put(
                     id,
