@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Three nodes of a consensus library in this process, on which many groups run. Their state machines count commands. */
+/** Three nodes of a consensus library in this process, on which many groups run. Their state machines are trivial. */
 public interface GroupsSystem extends AutoCloseable {
     /** One group with a replica on each node. */
     interface Group {
