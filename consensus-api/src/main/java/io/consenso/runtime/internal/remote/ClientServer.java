@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.remote;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -27,6 +26,7 @@ import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.CommandsFrame;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.AwaitedCalls;
 import io.consenso.runtime.proto.ChangeRequest;
@@ -238,28 +238,27 @@ public final class ClientServer implements Transport.Receiver {
     private void order(PeerId from, Bytes frame, Runnable release) throws MalformedFrameException {
         Optional<CommandBlock> block = Optional.empty();
         try {
-            block = accept(from, ClientFrame.parse(frame, requestBytesMax).request());
+            block = accept(from, CommandsFrame.parse(frame, requestBytesMax));
         } finally {
             block.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
         }
     }
 
-    private Optional<CommandBlock> accept(PeerId from, ClientRequest request) throws MalformedFrameException {
+    private Optional<CommandBlock> accept(PeerId from, CommandsFrame frame) throws MalformedFrameException {
+        ClientRequest request = frame.request();
         ClientCommands sent = request.getCommands();
         if (isRedirected(from, request)) {
             return Optional.empty();
         } else if (!acceptsCommands() || !sessions.isOwner(from, sent)) {
             sessions.askToReopen(from);
             return Optional.empty();
-        } else if (sent.getCommandsCount() > context.options().batchBytesMax()) {
-            throw new MalformedFrameException("a client has sent " + sent.getCommandsCount() + " commands at once");
+        } else if (frame.count() > context.options().batchBytesMax()) {
+            throw new MalformedFrameException("a client has sent " + frame.count() + " commands at once");
         }
-        List<Bytes> commands =
-                sent.getCommandsList().stream().map(ClientServer::bytes).toList();
-        Bytes encoded = CommandBlock.Writer.encode(commands);
+        Bytes encoded = frame.commands();
         ReplicaOptions options = context.options();
-        if (commands.stream().anyMatch(command -> command.length() > options.commandBytesMax())
-                || (commands.size() > 1 && encoded.length() > options.batchBytesMax())) {
+        if (frame.longestBytes() > options.commandBytesMax()
+                || (frame.count() > 1 && encoded.length() > options.batchBytesMax())) {
             throw new MalformedFrameException("the commands of a client are too long: " + encoded.length() + " bytes");
         }
         if (sent.getFloor() < 1
@@ -381,10 +380,6 @@ public final class ClientServer implements Transport.Receiver {
             throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
         }
         return ClientReply.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(value.asByteBuffer()));
-    }
-
-    private static Bytes bytes(ByteString bytes) {
-        return Bytes.wrap(bytes.toByteArray());
     }
 
     private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {

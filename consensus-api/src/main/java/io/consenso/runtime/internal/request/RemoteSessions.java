@@ -31,6 +31,9 @@ public final class RemoteSessions {
     private static final int RESULT_OVERHEAD_BYTES = 16;
     private static final int REPLY_OVERHEAD_BYTES = 128;
 
+    /** A copy of a reply up to this length takes less memory than the buffers of a view. */
+    private static final int COPIED_BYTES_MAX = 192;
+
     private final ReplicaContext context;
 
     /** By the encoded request. The hash code of a message would load its descriptors, which delays each start. */
@@ -173,9 +176,13 @@ public final class RemoteSessions {
 
     private ClientResult.Builder result(Reply reply) {
         ClientResult.Builder result = ClientResult.newBuilder().setRejected(reply.isRejection());
-        return fitsFrame(reply.bytes())
-                ? result.setReply(UnsafeByteOperations.unsafeWrap(reply.bytes().asByteBuffer()))
-                : result.setTooLong(true);
+        return fitsFrame(reply.bytes()) ? result.setReply(byteString(reply.bytes())) : result.setTooLong(true);
+    }
+
+    private static ByteString byteString(Bytes bytes) {
+        return bytes.length() <= COPIED_BYTES_MAX
+                ? UnsafeByteOperations.unsafeWrap(bytes.toArray())
+                : UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer());
     }
 
     public boolean fitsFrame(Bytes value) {

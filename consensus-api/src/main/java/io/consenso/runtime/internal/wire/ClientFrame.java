@@ -9,7 +9,6 @@ import io.consenso.Bytes;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.MalformedFrameException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,40 +33,49 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         Optional<Field> inner =
                 outer.isEmpty() ? outer : Field.find(outer.get().value(), ClientQuery.QUERY_FIELD_NUMBER);
         Bytes query = inner.map(Field::value).orElse(Bytes.EMPTY);
-        if (frame.length() - query.length() > bytesMax) {
-            throw new MalformedFrameException("the request of a client is too long: " + frame.length() + " bytes");
-        }
+        requireLength(frame, frame.length() - query.length(), bytesMax);
         try {
             if (inner.isEmpty()) {
                 return new ClientFrame(REQUESTS.parseFrom(frame.asByteBuffer()), query);
             }
-            ClientRequest request = REQUESTS.parseFrom(outer.orElseThrow().rest()).toBuilder()
+            ClientRequest request = without(outer.orElseThrow())
                     .setQuery(QUERIES.parseFrom(inner.get().rest()))
                     .build();
             return new ClientFrame(request, query);
         } catch (InvalidProtocolBufferException e) {
-            throw new MalformedFrameException("the request of a client cannot be read: " + e.getMessage());
+            throw unreadable(e);
         }
     }
 
+    static void requireLength(Bytes frame, int countedBytes, long bytesMax) throws MalformedFrameException {
+        if (countedBytes > bytesMax) {
+            throw new MalformedFrameException("the request of a client is too long: " + frame.length() + " bytes");
+        }
+    }
+
+    /** Returns the other fields of the request that contains this one. */
+    static ClientRequest.Builder without(Field field) throws MalformedFrameException {
+        try {
+            return REQUESTS.parseFrom(field.rest()).toBuilder();
+        } catch (InvalidProtocolBufferException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static MalformedFrameException unreadable(InvalidProtocolBufferException cause) {
+        return new MalformedFrameException("the request of a client cannot be read: " + cause.getMessage());
+    }
+
     /** A field with a length: its tag begins at {@code start}, its value at {@code valueStart}. */
-    private record Field(Bytes message, int start, int valueStart, int end) {
+    record Field(Bytes message, int start, int valueStart, int end) {
         static Optional<Field> find(Bytes message, int number) throws MalformedFrameException {
             Cursor cursor = new Cursor(message);
-            while (cursor.at < message.length()) {
+            while (cursor.hasNext()) {
                 int start = cursor.at;
                 long tag = cursor.varint();
-                switch ((int) (tag & 7)) {
-                    case 0 -> cursor.varint();
-                    case 1 -> cursor.skip(Long.BYTES);
-                    case 5 -> cursor.skip(Integer.BYTES);
-                    case 2 -> {
-                        int valueStart = cursor.skip(cursor.varint());
-                        if (tag >>> 3 == number) {
-                            return Optional.of(new Field(message, start, valueStart, cursor.at));
-                        }
-                    }
-                    default -> throw new MalformedFrameException("the request of a client has an invalid tag");
+                int valueStart = cursor.skipValue(tag);
+                if (tag == ((long) number << 3 | 2)) {
+                    return Optional.of(new Field(message, start, valueStart, cursor.at));
                 }
             }
             return Optional.empty();
@@ -79,17 +87,50 @@ public record ClientFrame(ClientRequest request, Bytes query) {
 
         /** Returns the message without this field. */
         byte[] rest() {
-            return Bytes.concat(List.of(message.slice(0, start), message.slice(end)))
-                    .toArray();
+            byte[] rest = new byte[message.length() - (end - start)];
+            message.slice(0, start).copyTo(rest, 0);
+            message.slice(end).copyTo(rest, start);
+            return rest;
         }
     }
 
-    private static final class Cursor {
+    /** Reads the fields of a message without copying them. */
+    static final class Cursor {
         private final Bytes message;
         private int at;
 
         Cursor(Bytes message) {
             this.message = message;
+        }
+
+        boolean hasNext() {
+            return at < message.length();
+        }
+
+        /** Skips the value of a field with this tag. Returns its position, after its length if it has one. */
+        int skipValue(long tag) throws MalformedFrameException {
+            return switch ((int) (tag & 7)) {
+                case 0 -> {
+                    int start = at;
+                    varint();
+                    yield start;
+                }
+                case 1 -> skip(Long.BYTES);
+                case 2 -> skip(varint());
+                case 5 -> skip(Integer.BYTES);
+                default -> throw new MalformedFrameException("the request of a client has an invalid tag");
+            };
+        }
+
+        /** Returns a value that follows its length. */
+        Bytes delimited() throws MalformedFrameException {
+            int start = skip(varint());
+            return message.slice(start, at);
+        }
+
+        long fixed64() throws MalformedFrameException {
+            int start = skip(Long.BYTES);
+            return Long.reverseBytes(message.slice(start, at).toLong());
         }
 
         long varint() throws MalformedFrameException {
@@ -105,7 +146,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         }
 
         /** Returns the position before the bytes. */
-        int skip(long bytes) throws MalformedFrameException {
+        private int skip(long bytes) throws MalformedFrameException {
             if (bytes < 0 || bytes > message.length() - at) {
                 throw new MalformedFrameException("the request of a client ends too early");
             }
