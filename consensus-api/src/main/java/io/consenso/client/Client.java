@@ -17,16 +17,11 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.spi.Host;
 import io.consenso.spi.ProtobufVersion;
-import io.consenso.spi.Surroundings;
 import io.consenso.spi.Transport;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -65,6 +60,9 @@ public final class Client implements AutoCloseable {
     private final Host host;
     private final Host.Lane lane;
     private final Host.Lane callbacks;
+    private final Submissions submissions;
+    private final Completions completions;
+    private final long timeoutNanos;
 
     // Lane only.
     private final Refusals refusals = new Refusals();
@@ -72,23 +70,22 @@ public final class Client implements AutoCloseable {
     private final Commands commands;
     private final Calls calls;
     private boolean isTicking;
-
-    // Guarded by this.
-    private List<Runnable> submitted = new ArrayList<>();
-    private int pending;
-    private long pendingBytes;
-    private boolean isClosed;
+    private long invalidFrames;
 
     private Client(Transport transport, String group, ClientOptions options, Host host) {
         this.transport = transport;
         this.group = group;
         this.options = options;
         this.host = host;
-        lane = host.lane(group + "-client");
-        callbacks = Surroundings.capture().around(host.lane(group + "-client-callbacks"));
+        timeoutNanos = nanosOf(options.requestTimeout());
+        lane = host.lightLane(group + "-client");
+        callbacks = host.lane(group + "-client-callbacks");
+        submissions =
+                new Submissions(options, transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES, lane, this::beginSubmitted);
+        completions = new Completions(host, callbacks, submissions);
         RandomGenerator random = host.random();
         routes = new Routes(transport, group, refusals, random.nextLong());
-        commands = new Commands(routes, options, random);
+        commands = new Commands(routes, completions, options, random);
         calls = new Calls(routes);
     }
 
@@ -127,12 +124,9 @@ public final class Client implements AutoCloseable {
      * says whether the command may have been applied.
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
-        long deadline = host.nanoTime() + nanosOf(options.requestTimeout());
-        return this.<Bytes, Bytes>submit(
-                command.length(),
-                false,
-                reply -> reply,
-                result -> commands.add(new Commands.Pending(command, result, deadline), host.nanoTime()));
+        Request<Bytes> request = commands.request(command, host.nanoTime() + timeoutNanos);
+        submissions.add(request);
+        return request.future;
     }
 
     /** Submits a linearizable query. */
@@ -200,11 +194,27 @@ public final class Client implements AutoCloseable {
     <T> CompletableFuture<T> call(
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
         long start = host.nanoTime();
-        return submit(
-                request.getQuery().getQuery().size(),
-                !Calls.isChange(request),
-                decode,
-                result -> calls.add(request, target, result, nanosOf(timeout), start, host.nanoTime()));
+        CompletableFuture<Calls.Answer> answer = new CompletableFuture<>();
+        Request<T> call = new Request<>(request.getQuery().getQuery().size()) {
+            @Override
+            void begin(long nowNanos) {
+                calls.add(request, target, answer, nanosOf(timeout), start, nowNanos);
+            }
+        };
+        boolean isDroppable = !Calls.isChange(request);
+        var unused = answer.thenApply(decode).whenComplete((value, failure) -> {
+            // Only the thread that drops the call can get here outside the lane.
+            if (!isDroppable || !call.future.isDone()) {
+                completions.add(call, value, failure == null ? null : failure.getCause());
+            }
+        });
+        if (submissions.add(call) && isDroppable) {
+            var alsoUnused = call.future.whenComplete((value, failure) -> {
+                submissions.release(call);
+                answer.cancel(false);
+            });
+        }
+        return call.future;
     }
 
     long nanoTime() {
@@ -215,96 +225,39 @@ public final class Client implements AutoCloseable {
         return Math.max(0, Math.min(TIMEOUT_NANOS_MAX, TimeUnit.NANOSECONDS.convert(timeout)));
     }
 
-    /**
-     * Begins a request on the lane. The future of the application completes on the lane for callbacks.
-     *
-     * @param isDroppable whether the request ends if the application cancels or completes its future
-     */
-    private synchronized <R, T> CompletableFuture<T> submit(
-            int bytes, boolean isDroppable, Function<R, T> decode, Consumer<CompletableFuture<R>> begin) {
-        Optional<ConsensusException> refusal = refusal(bytes);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
-        }
-        pending++;
-        pendingBytes += bytes;
-        CompletableFuture<R> result = new CompletableFuture<>();
-        CompletableFuture<T> future = new CompletableFuture<>();
-        AtomicBoolean isReleased = new AtomicBoolean();
-        if (isDroppable) {
-            var unused = future.whenComplete((value, failure) -> {
-                release(bytes, isReleased);
-                result.cancel(false);
-            });
-        }
-        var unused = result.thenApply(decode)
-                .whenComplete((value, failure) -> callbacks.execute(() -> {
-                    release(bytes, isReleased);
-                    if (failure == null) {
-                        future.complete(value);
-                    } else {
-                        future.completeExceptionally(failure.getCause());
-                    }
-                }));
-        submitted.add(() -> begin.accept(result));
-        if (submitted.size() == 1) {
-            lane.execute(this::beginSubmitted);
-        }
-        return future;
-    }
-
-    private Optional<ConsensusException> refusal(int bytes) {
-        if (isClosed) {
-            return Optional.of(closed());
-        } else if (bytes > transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES) {
-            return Optional.of(
-                    new ConsensusException.TooLarge("a request of " + bytes + " bytes is longer than a frame"));
-        } else if (pending >= options.pendingMax()
-                || (pending > 0 && pendingBytes + bytes > options.pendingBytesMax())) {
-            return Optional.of(new ConsensusException.Overloaded(
-                    pending + " requests of " + pendingBytes + " bytes are unanswered in this client"));
-        }
-        return Optional.empty();
-    }
-
-    private void release(int bytes, AtomicBoolean isReleased) {
-        if (!isReleased.getAndSet(true)) {
-            synchronized (this) {
-                pending--;
-                pendingBytes -= bytes;
-            }
-        }
-    }
-
     private void beginSubmitted() {
-        List<Runnable> taken;
-        synchronized (this) {
-            taken = submitted;
-            submitted = new ArrayList<>();
+        long nowNanos = host.nanoTime();
+        for (Request<?> request : submissions.take()) {
+            request.begin(nowNanos);
         }
-        taken.forEach(Runnable::run);
         proceed();
     }
 
+    /** Ends each task of the lane. */
     private void proceed() {
-        commands.run(host.nanoTime());
-        routes.replacedFor(!(commands.isIdle() && calls.isIdle()), host.nanoTime())
+        long nowNanos = host.nanoTime();
+        commands.run(nowNanos);
+        routes.replacedFor(!(commands.isIdle() && calls.isIdle()), nowNanos)
                 .ifPresent(failure -> {
                     commands.failAll(failure);
                     calls.failAll(failure);
                 });
-        routes.refused(host.nanoTime()).ifPresent(failure -> {
+        routes.refused(nowNanos).ifPresent(failure -> {
             commands.failUnsent(failure);
             calls.failAll(failure);
         });
-        if (!isTicking && !(commands.isIdle() && calls.isIdle())) {
+        boolean isDelivering = completions.flush();
+        if (!isTicking && (isDelivering || !commands.isIdle() || !calls.isIdle())) {
             isTicking = true;
-            lane.after(TICK_NANOS, () -> {
-                isTicking = false;
-                calls.run(host.nanoTime());
-                proceed();
-            });
+            lane.after(TICK_NANOS, this::tick);
         }
+    }
+
+    private void tick() {
+        isTicking = false;
+        calls.run(host.nanoTime());
+        // A callback may have submitted a request and then blocked.
+        beginSubmitted();
     }
 
     private void receive(PeerId from, Bytes frame) {
@@ -317,13 +270,16 @@ public final class Client implements AutoCloseable {
                 }
             });
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            LOG.warn("client of {}: dropped an invalid frame from {}: {}", group, from, ForeignText.reason(e));
+            if (Long.bitCount(++invalidFrames) == 1) {
+                LOG.warn(
+                        "client of {}: dropped an invalid frame from {}, number {}; logged whenever that doubles: {}",
+                        group,
+                        from,
+                        invalidFrames,
+                        ForeignText.reason(e));
+            }
         }
         proceed();
-    }
-
-    private static ConsensusException closed() {
-        return new ConsensusException.Halted("this client is closed");
     }
 
     /**
@@ -335,25 +291,24 @@ public final class Client implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (this) {
-            if (isClosed) {
-                return;
-            }
-            isClosed = true;
+        if (!submissions.close()) {
+            return;
         }
         CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
         lane.defer(() -> closeSession(sessionClosed));
         host.awaitUninterruptibly(sessionClosed, CLOSE_SESSION_NANOS);
         transport.unsubscribe(Transport.TO_CLIENT + group);
-        lane.execute(() -> {
-            commands.failAll(closed());
-            calls.failAll(closed());
+        lane.defer(() -> {
+            commands.failAll(Submissions.closed());
+            calls.failAll(Submissions.closed());
+            completions.flush();
         });
         lane.close();
         callbacks.close(CLOSE_CALLBACKS_NANOS);
     }
 
     private void closeSession(CompletableFuture<Calls.Answer> done) {
+        beginSubmitted();
         long now = host.nanoTime();
         commands.close()
                 .ifPresentOrElse(

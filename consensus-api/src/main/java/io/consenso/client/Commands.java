@@ -17,14 +17,11 @@ import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.OpenedSession;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a client that have no reply yet. A command gets its sequence number when it is first sent, and is
@@ -35,14 +32,12 @@ final class Commands {
     private static final int LENGTH_BYTES = 5;
 
     private final Routes routes;
+    private final Completions completions;
     private final OpenSession open;
     private final Backoff opening = Backoff.ofRequest();
     private final Backoff inquiry = Backoff.ofRequest();
     private final ArrayDeque<Pending> unsent = new ArrayDeque<>();
-    private final TreeMap<Long, Pending> sent = new TreeMap<>();
-
-    /** Results that have arrived before those of earlier commands. */
-    private final Map<Long, ClientResult> early = new HashMap<>();
+    private final Window<Pending> sent = new Window<>();
 
     private Optional<PeerId> leader = Optional.empty();
     private OpenedSession session = OpenedSession.getDefaultInstance();
@@ -51,14 +46,50 @@ final class Commands {
     private boolean isClosing;
     private long openId;
     private long usedAtNanos;
-    private long nextSequence = 1;
     private int attempt;
     private volatile long index;
 
-    record Pending(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {}
+    /** A command without a reply. */
+    private final class Pending extends Request<Bytes> {
+        private final Bytes command;
+        private final long deadlineNanos;
 
-    Commands(Routes routes, ClientOptions options, RandomGenerator random) {
+        /** Waits here if it arrives before the results of earlier commands. */
+        private @Nullable ClientResult result;
+
+        Pending(Bytes command, long deadlineNanos) {
+            super(command.length());
+            this.command = command;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        @Override
+        void begin(long nowNanos) {
+            add(this, nowNanos);
+        }
+
+        void fail(ConsensusException failure) {
+            completions.add(this, null, failure);
+        }
+
+        /** Ends with the result. If there is none, the outcome is unknown for this reason. */
+        void finish(String reason) {
+            if (result == null) {
+                fail(new ConsensusException.OutcomeUnknown(reason));
+            } else if (result.getTooLong()) {
+                fail(new ConsensusException.OutcomeUnknown("applied, but its reply is longer than a frame"));
+            } else if (result.getRejected()) {
+                fail(new ConsensusException.Rejected(result.getReply().toStringUtf8()));
+            } else {
+                completions.add(this, Bytes.wrap(result.getReply().toByteArray()), null);
+            }
+            result = null;
+        }
+    }
+
+    Commands(Routes routes, Completions completions, ClientOptions options, RandomGenerator random) {
         this.routes = routes;
+        this.completions = completions;
         open = OpenSession.newBuilder()
                 .setNonceHigh(random.nextLong())
                 .setNonceLow(random.nextLong())
@@ -75,7 +106,12 @@ final class Commands {
         return unsent.isEmpty() && sent.isEmpty();
     }
 
-    void add(Pending command, long nowNanos) {
+    /** Returns a request that has not begun. Any thread. */
+    Request<Bytes> request(Bytes command, long deadlineNanos) {
+        return new Pending(command, deadlineNanos);
+    }
+
+    private void add(Pending command, long nowNanos) {
         // The outcome of a command in an expired session would be unknown.
         if (isIdle() && (!isOpen || (nowNanos - usedAtNanos) / 1_000_000 > open.getTtlMillis() / 2)) {
             reopen();
@@ -124,15 +160,13 @@ final class Commands {
         if (sent.isEmpty()) {
             inquiry.restart(nowNanos);
         }
-        long first = nextSequence;
+        long first = sent.end();
         for (Pending next = unsent.poll(); next != null; next = unsent.poll()) {
-            if (next.command().length() <= session.getCommandBytesMax()) {
-                sent.put(nextSequence++, next);
+            if (next.bytes <= session.getCommandBytesMax()) {
+                sent.add(next);
             } else {
-                next.future()
-                        .completeExceptionally(new ConsensusException.TooLarge(
-                                "a command of " + next.command().length() + " bytes, at most "
-                                        + session.getCommandBytesMax() + " are accepted"));
+                next.fail(new ConsensusException.TooLarge("a command of " + next.bytes + " bytes, at most "
+                        + session.getCommandBytesMax() + " are accepted"));
             }
         }
         sendFrom(first);
@@ -141,7 +175,7 @@ final class Commands {
     /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */
     private void inquire(long nowNanos) {
         if (!sent.isEmpty() && inquiry.tryNow(nowNanos)) {
-            send(nextSequence, List.of());
+            send(sent.end(), List.of());
             routes.search(nowNanos);
         }
     }
@@ -149,10 +183,10 @@ final class Commands {
     private void sendFrom(long first) {
         List<ByteString> batch = new ArrayList<>();
         long bytes = 0;
-        for (Map.Entry<Long, Pending> next : sent.tailMap(first).entrySet()) {
-            Bytes command = next.getValue().command();
+        for (long sequence = first; sequence < sent.end(); sequence++) {
+            Bytes command = sent.get(sequence).command;
             if (!batch.isEmpty() && bytes + command.length() + LENGTH_BYTES > session.getBatchBytesMax()) {
-                send(next.getKey() - batch.size(), batch);
+                send(sequence - batch.size(), batch);
                 batch.clear();
                 bytes = 0;
             }
@@ -160,7 +194,7 @@ final class Commands {
             bytes += command.length() + LENGTH_BYTES;
         }
         if (!batch.isEmpty()) {
-            send(nextSequence - batch.size(), batch);
+            send(sent.end() - batch.size(), batch);
         }
     }
 
@@ -168,7 +202,7 @@ final class Commands {
         ClientCommands.Builder commands = ClientCommands.newBuilder()
                 .setSession(session.getSession())
                 .setNonceHigh(open.getNonceHigh())
-                .setFloor(sent.firstKey())
+                .setFloor(sent.first())
                 .setFirstSequence(first)
                 .setAttempt(attempt)
                 .setReportsLosses(true)
@@ -179,7 +213,7 @@ final class Commands {
     private void resend(long nowNanos) {
         attempt++;
         inquiry.restart(nowNanos);
-        sendFrom(0);
+        sendFrom(sent.first());
     }
 
     void receive(PeerId from, ClientReply reply, long nowNanos) {
@@ -206,7 +240,7 @@ final class Commands {
 
     private void onOpened(OpenedSession opened, long nowNanos) {
         if (opened.getSession() != session.getSession()) {
-            finishBelow(nextSequence, "the session expired before the reply arrived");
+            finishBelow(sent.end(), "the session expired before the reply arrived");
         }
         session = opened;
         isOpen = true;
@@ -217,14 +251,14 @@ final class Commands {
     private void onResults(ClientResults results, long nowNanos) {
         long highest = Math.max(index, results.getIndex());
         index = highest;
-        int before = sent.size();
+        long before = sent.first();
         for (int i = 0; i < results.getResultsCount(); i++) {
-            if (sent.containsKey(results.getFirstSequence() + i)) {
-                early.put(results.getFirstSequence() + i, results.getResults(i));
+            if (sent.contains(results.getFirstSequence() + i)) {
+                sent.get(results.getFirstSequence() + i).result = results.getResults(i);
             }
         }
         finishBelow(results.getStoredFrom(), "applied, but its reply is no longer stored");
-        if (sent.size() < before) {
+        if (sent.first() > before) {
             usedAtNanos = nowNanos;
             inquiry.restart(nowNanos);
         }
@@ -232,7 +266,7 @@ final class Commands {
             resend(nowNanos);
         } else if (isOpen && showsLoss(results)) {
             attempt++;
-            send(nextSequence, List.of());
+            send(sent.end(), List.of());
         }
     }
 
@@ -241,47 +275,35 @@ final class Commands {
         return results.hasSentInAttempt()
                 && results.getSentInAttempt() == attempt
                 && !sent.isEmpty()
-                && sent.firstKey() < results.getFirstSequence();
+                && sent.first() < results.getFirstSequence();
     }
 
     /** Completes the first commands as far as they have results. Those below this number fail if they have none. */
     private void finishBelow(long sequence, String reason) {
-        while (!sent.isEmpty() && (sent.firstKey() < sequence || early.containsKey(sent.firstKey()))) {
-            ClientResult result = early.remove(sent.firstKey());
-            CompletableFuture<Bytes> future = sent.pollFirstEntry().getValue().future();
-            if (result == null) {
-                future.completeExceptionally(new ConsensusException.OutcomeUnknown(reason));
-            } else if (result.getTooLong()) {
-                future.completeExceptionally(
-                        new ConsensusException.OutcomeUnknown("applied, but its reply is longer than a frame"));
-            } else if (result.getRejected()) {
-                future.completeExceptionally(
-                        new ConsensusException.Rejected(result.getReply().toStringUtf8()));
-            } else {
-                future.complete(Bytes.wrap(result.getReply().toByteArray()));
-            }
+        while (!sent.isEmpty() && (sent.first() < sequence || sent.get(sent.first()).result != null)) {
+            sent.removeFirst().finish(reason);
         }
     }
 
     private void expire(long nowNanos) {
-        while (!sent.isEmpty() && sent.firstEntry().getValue().deadlineNanos() - nowNanos <= 0) {
-            finishBelow(sent.firstKey() + 1, "no reply from the group before the deadline");
+        while (!sent.isEmpty() && sent.get(sent.first()).deadlineNanos - nowNanos <= 0) {
+            finishBelow(sent.first() + 1, "no reply from the group before the deadline");
         }
-        while (!unsent.isEmpty() && unsent.element().deadlineNanos() - nowNanos <= 0) {
-            unsent.remove().future().completeExceptionally(routes.unanswered());
+        while (!unsent.isEmpty() && unsent.element().deadlineNanos - nowNanos <= 0) {
+            unsent.remove().fail(routes.unanswered());
         }
     }
 
     /** Fails the commands that were never sent. */
     void failUnsent(ConsensusException failure) {
         while (!unsent.isEmpty()) {
-            unsent.remove().future().completeExceptionally(failure);
+            unsent.remove().fail(failure);
         }
     }
 
     /** Fails all commands. The outcome of those that were sent is unknown. */
     void failAll(ConsensusException reason) {
-        finishBelow(nextSequence, "no reply has arrived: " + reason.getMessage());
+        finishBelow(sent.end(), "no reply has arrived: " + reason.getMessage());
         failUnsent(reason);
     }
 }

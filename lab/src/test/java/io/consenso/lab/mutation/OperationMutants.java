@@ -63,7 +63,7 @@ final class OperationMutants {
                                 "A client repeats a command with its first sequence number.",
                                 "io/consenso/client/Commands.java",
                                 "session = opened;",
-                                "session = opened; unsent.addAll(sent.values()); sent.clear();")
+                                "session = opened; while (!sent.isEmpty()) { unsent.add(sent.removeFirst()); }")
                         .foundBy("RemoteClientTest#commandsWhoseRepliesAreLostWithTheLeaderAreAppliedOnceAndInOrder"),
                 new Mutant(
                                 "session-closed-before-the-version-rises",
