@@ -5,6 +5,7 @@ package io.consenso.client;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;

@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;

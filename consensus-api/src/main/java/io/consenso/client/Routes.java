@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;

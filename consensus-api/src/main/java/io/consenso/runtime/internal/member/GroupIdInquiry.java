@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.member;
 
 import io.consenso.Version;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
@@ -12,12 +13,8 @@ import java.time.Duration;
  * only in answer to the peer's frames, so a sleeping group stays silent. Loop lane only.
  */
 final class GroupIdInquiry {
-    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(50).toNanos();
-    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(8).toNanos();
-
     private final ReplicaContext context;
-    private long askedAtNanos;
-    private long pauseNanos;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(8));
 
     GroupIdInquiry(ReplicaContext context) {
         this.context = context;
@@ -25,16 +22,8 @@ final class GroupIdInquiry {
 
     /** Returns whether to ask a peer that supports this version now. */
     boolean isDue(Version peer) {
-        if (context.identity().groupId() != 0
-                || !Format.IDENTITY.isPartOf(context.version().common(peer))) {
-            return false;
-        }
-        long now = context.host().nanoTime();
-        if (pauseNanos > 0 && now - askedAtNanos < pauseNanos) {
-            return false;
-        }
-        askedAtNanos = now;
-        pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, 2 * pauseNanos));
-        return true;
+        return context.identity().groupId() == 0
+                && Format.IDENTITY.isPartOf(context.version().common(peer))
+                && backoff.tryNow(context.host().nanoTime());
     }
 }

@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.time.Duration;
@@ -29,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Invitations {
     private static final Logger LOG = LoggerFactory.getLogger(Invitations.class);
-    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
-
-    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
 
     private final ReplicaContext context;
     private final GroupSetup<?> setup;
@@ -59,9 +57,7 @@ public final class Invitations {
 
     private boolean isLossLogged;
 
-    private long retryAtNanos;
-
-    private long retryDelayNanos;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private volatile boolean isComplete;
 
@@ -133,7 +129,7 @@ public final class Invitations {
 
     void introduceAgain() {
         isComplete = false;
-        retryDelayNanos = 0;
+        backoff.reset();
     }
 
     /**
@@ -151,17 +147,17 @@ public final class Invitations {
             unlisted.clear();
             return Long.MAX_VALUE;
         }
-        if (retryDelayNanos == 0 || nowNanos - retryAtNanos >= 0) {
+        if (nowNanos >= backoff.dueAtNanos()) {
             logMissing(missing);
             missing.forEach(this::sendHello);
             introducedTo.clear();
-            // The application waits for the answer of a new member.
-            retryDelayNanos = invited.isEmpty()
-                    ? Math.min(RETRY_NANOS_MAX, Math.max(RETRY_NANOS, retryDelayNanos * 2))
-                    : RETRY_NANOS;
-            retryAtNanos = nowNanos + retryDelayNanos;
+            if (!invited.isEmpty()) {
+                // The application waits for the answer of a new member.
+                backoff.reset();
+            }
+            backoff.tryNow(nowNanos);
         }
-        return retryAtNanos;
+        return backoff.dueAtNanos();
     }
 
     private List<PeerId> missing() {
@@ -190,7 +186,7 @@ public final class Invitations {
     /** Warns only after several seconds, because processes never start at the same moment. */
     private void logMissing(List<PeerId> missing) {
         Set<PeerId> now = Set.copyOf(missing);
-        if (!stored.isMember() && !isLossLogged && retryDelayNanos >= RETRY_NANOS_MAX / 2 && !now.equals(missingLogged)) {
+        if (!stored.isMember() && !isLossLogged && backoff.isLongest() && !now.equals(missingLogged)) {
             missingLogged = now;
             LOG.warn(
                     "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.request;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -20,9 +21,6 @@ import java.util.Optional;
  * they were. A slow network or state machine therefore does not cause repeated log entries. Loop lane only.
  */
 public final class Forwarder {
-    private static final long ASK_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long ASK_NANOS_MAX = Duration.ofSeconds(8).toNanos();
-
     private final ReplicaContext context;
     private final LocalRequests requests;
     private final Proposals proposals;
@@ -34,7 +32,7 @@ public final class Forwarder {
 
     private long headSeen;
     private long quietSinceNanos;
-    private long askNanos = ASK_NANOS;
+    private final Backoff asking = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
     /** Whether commands that the leader may have received have expired since the last block was sent. */
     private boolean isFloorStale;
@@ -75,7 +73,7 @@ public final class Forwarder {
     public void leaderChanged() {
         own.askAgain();
         proposals.resend();
-        askNanos = ASK_NANOS;
+        asking.reset();
     }
 
     /** Reports that commands have expired, so that the leader need not order them. */
@@ -88,13 +86,13 @@ public final class Forwarder {
         if (!proposals.awaitsAnswers() || proposals.head() != headSeen) {
             headSeen = proposals.head();
             quietSinceNanos = nowNanos;
-            askNanos = ASK_NANOS;
-        } else if (nowNanos - quietSinceNanos >= askNanos
+            asking.reset();
+        } else if (nowNanos - quietSinceNanos >= asking.pauseNanos()
                 && leader.isPresent()
                 && !leader.get().equals(context.self())
                 && own.id() != 0) {
             quietSinceNanos = nowNanos;
-            askNanos = Math.min(ASK_NANOS_MAX, askNanos * 2);
+            asking.grow();
             send(proposals.inquiry(own.id()), leader.get(), sender);
         }
     }

@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.Sender;
@@ -35,8 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
-    private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(8).toNanos();
+    private static final Duration RETRY = Duration.ofMillis(500);
     private static final long HOLD_NANOS = Duration.ofMillis(2_500).toNanos();
     private static final long CAUGHT_UP_ENTRIES = 100;
     private static final int UNANSWERED_MAX = 2;
@@ -65,7 +65,7 @@ public final class SnapshotTransfer {
     private volatile boolean isStopped;
     private long requests;
     private long openedAtNanos;
-    private long retryNanos = RETRY_NANOS;
+    private final Backoff opening = new Backoff(RETRY, Duration.ofSeconds(8));
     /** The number of consecutive timeouts without any reply. */
     private int unanswered;
 
@@ -178,7 +178,7 @@ public final class SnapshotTransfer {
                     name,
                     fetch.get().meta().index(),
                     fetch.get().from());
-            retryNanos = RETRY_NANOS;
+            opening.reset();
             unanswered = 0;
             request();
         }
@@ -202,8 +202,8 @@ public final class SnapshotTransfer {
         if (window == null) {
             openedAtNanos = now;
             send(fetch.from(), fetch.meta(), new FetchWindow.Chunk(0, 0));
-            waitNanos = retryNanos;
-            retryNanos = Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
+            waitNanos = opening.pauseNanos();
+            opening.grow();
         } else {
             window.due(now).forEach(chunk -> send(fetch.from(), fetch.meta(), chunk));
             waitNanos = window.waitNanos(now);
@@ -319,7 +319,7 @@ public final class SnapshotTransfer {
         Optional<Fetch> failed = current;
         current = Optional.empty();
         long number = ++requests;
-        lane.after(RETRY_NANOS, () -> {
+        lane.after(RETRY.toNanos(), () -> {
             if (number == requests) {
                 begin(failed);
             }

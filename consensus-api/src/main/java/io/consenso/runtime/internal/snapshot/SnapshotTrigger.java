@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -22,8 +23,6 @@ import java.util.SortedSet;
  */
 public final class SnapshotTrigger {
     public static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
-    private static final long RETRY_NANOS_MAX = Duration.ofMinutes(10).toNanos();
 
     private final ReplicaOptions options;
     private final double share;
@@ -34,7 +33,7 @@ public final class SnapshotTrigger {
     private long sinceNanos;
     private boolean inProgress;
     private boolean isRetry;
-    private long retryNanos = RETRY_NANOS;
+    private final Backoff retry = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     /** The length of the log from its beginning to a position. */
     private record Extent(long index, long bytes) {
@@ -116,7 +115,7 @@ public final class SnapshotTrigger {
 
     private boolean isDue(long nowNanos) {
         if (isRetry) {
-            return nowNanos - sinceNanos >= retryNanos;
+            return nowNanos - sinceNanos >= retry.pauseNanos();
         }
         boolean isLogLong =
                 isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
@@ -166,7 +165,7 @@ public final class SnapshotTrigger {
      * time until the next check.
      */
     public long intervalLeftNanos(long nowNanos) {
-        long interval = isRetry ? retryNanos : intervalNanos();
+        long interval = isRetry ? retry.pauseNanos() : intervalNanos();
         return Math.max(sinceNanos + interval - nowNanos, Math.min(interval, LOOK_AGAIN_NANOS));
     }
 
@@ -175,7 +174,7 @@ public final class SnapshotTrigger {
         snapshotLength = length;
         inProgress = false;
         isRetry = false;
-        retryNanos = RETRY_NANOS;
+        retry.reset();
         sinceNanos = nowNanos;
     }
 
@@ -186,7 +185,9 @@ public final class SnapshotTrigger {
     public void failed(long nowNanos) {
         inProgress = false;
         marks = marksBefore;
-        retryNanos = isRetry ? Math.min(RETRY_NANOS_MAX, 2 * retryNanos) : RETRY_NANOS;
+        if (isRetry) {
+            retry.grow();
+        }
         isRetry = true;
         sinceNanos = nowNanos;
     }
