@@ -33,7 +33,7 @@ final class OperationMutants {
                 new Mutant(
                                 "reserve-used-for-commands",
                                 "A replica without space stops writing commands.",
-                                "io/consenso/runtime/LogLane.java",
+                                "io/consenso/runtime/SpaceReserve.java",
                                 "isFull = isLow && graceBytes <= 0;",
                                 "")
                         .foundBy("ReplicaSpaceTest#aLeaderWithoutSpaceHandsOverStopsWritingAndCatchesUpLater"),

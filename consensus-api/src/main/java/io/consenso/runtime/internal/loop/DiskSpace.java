@@ -8,8 +8,8 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.node.LogLane;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.spi.Entry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class DiskSpace {
     private static final long HAND_OVER_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final PeerId self;
-    private final LogLane disk;
+    private final SpaceReserve disk;
     private final EngineFactory<?> protocol;
 
     /** The last flags of each peer that is connected. */
@@ -46,7 +46,7 @@ final class DiskSpace {
 
     DiskSpace(ReplicaContext context, EngineFactory<?> protocol) {
         self = context.self();
-        disk = context.node().log();
+        disk = context.node().log().space();
         this.protocol = protocol;
     }
 

@@ -28,25 +28,19 @@ public final class LogLane {
     /** After a slow write, many groups may wait with large batches. A storage needs memory for a whole write. */
     private static final long WRITE_BYTES_MAX = 64L << 20;
 
-    /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
-    private static final long GRACE_BYTES = 4L << 20;
-
-    private static final int GRACE_WRITES = 32;
     private static final long SPACE_CHECK_NANOS = Duration.ofMillis(500).toNanos();
     private static final long NOT_WRITING = Long.MAX_VALUE;
 
     private final Storage storage;
     private final Host host;
     private Host.Lane lane;
+    private final SpaceReserve space = new SpaceReserve();
     private final Histogram latency = new Histogram();
 
     private List<Write> waiting = new ArrayList<>();
     private final HeldWrites held = new HeldWrites();
     private volatile boolean isHolding;
     private Optional<Throwable> failure = Optional.empty();
-    private volatile boolean isLow;
-    private volatile boolean isFull;
-    private long graceBytes = GRACE_BYTES;
     private volatile long writingSinceNanos = NOT_WRITING;
     private boolean isCheckDue;
 
@@ -72,7 +66,7 @@ public final class LogLane {
             before = lane;
             lane = host.lane("consenso-log");
             lane.execute(before::close);
-            if (isLow) {
+            if (space.isLow()) {
                 // The timer ends with the old lane.
                 lane.execute(this::checkSpaceAgain);
             }
@@ -134,14 +128,8 @@ public final class LogLane {
         return latency.latency();
     }
 
-    /** Returns whether the storage has too little free space. */
-    public boolean isLow() {
-        return isLow;
-    }
-
-    /** Returns whether no more commands may be written, because the storage has too little free space. */
-    public boolean isFull() {
-        return isFull;
+    public SpaceReserve space() {
+        return space;
     }
 
     /** Returns whether the write in progress began before this time. */
@@ -150,10 +138,8 @@ public final class LogLane {
     }
 
     private void checkSpace() {
-        isLow = !storage.hasSpace() || isHolding;
-        isFull = isLow && graceBytes <= 0;
-        if (!isLow) {
-            graceBytes = GRACE_BYTES;
+        space.follow(storage.hasSpace() && !isHolding);
+        if (!space.isLow()) {
             isCheckDue = false;
         } else if (!isCheckDue) {
             isCheckDue = true;
@@ -179,7 +165,7 @@ public final class LogLane {
             writes.forEach(this::report);
         }
         isHolding = true;
-        graceBytes = 0;
+        space.exhausted();
         checkSpace();
     }
 
@@ -269,10 +255,8 @@ public final class LogLane {
         writingSinceNanos = Math.min(writingSinceNanos, start);
         storage.write(batches);
         writingSinceNanos = NOT_WRITING;
-        if (isLow) {
-            graceBytes -= Math.max(
-                    GRACE_BYTES / GRACE_WRITES,
-                    writes.stream().mapToLong(Write::bytes).sum());
+        if (space.isLow()) {
+            space.written(writes.stream().mapToLong(Write::bytes).sum());
         }
         checkSpace();
         if (synced) {

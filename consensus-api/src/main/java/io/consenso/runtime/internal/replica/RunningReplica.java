@@ -337,7 +337,7 @@ public final class RunningReplica implements ServedReplica {
             return Optional.of("not a member of the group");
         } else if (loop.progress().leader().isEmpty()) {
             return Optional.of("no leader is known");
-        } else if (context.node().log().isFull()) {
+        } else if (context.node().log().space().isFull()) {
             return Optional.of("the disk is nearly full");
         }
         return loop.progress().fetch().map(fetch -> "fetches a snapshot from " + fetch.from());

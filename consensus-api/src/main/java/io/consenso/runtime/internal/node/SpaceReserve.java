@@ -1,0 +1,46 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.node;
+
+/** Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to read. */
+public final class SpaceReserve {
+    /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
+    private static final long GRACE_BYTES = 4L << 20;
+
+    private static final int GRACE_WRITES = 32;
+
+    private volatile boolean isLow;
+
+    private volatile boolean isFull;
+
+    private long graceBytes = GRACE_BYTES;
+
+    /** Returns whether the storage has too little free space. */
+    public boolean isLow() {
+        return isLow;
+    }
+
+    /** Returns whether no more commands may be written, because the storage has too little free space. */
+    public boolean isFull() {
+        return isFull;
+    }
+
+    /** Counts a write of this size against the reserve. Log lane. */
+    void written(long bytes) {
+        graceBytes -= Math.max(GRACE_BYTES / GRACE_WRITES, bytes);
+    }
+
+    /** Records that a write has found no space at all. Log lane. */
+    void exhausted() {
+        graceBytes = 0;
+    }
+
+    /** Log lane. */
+    void follow(boolean hasSpace) {
+        isLow = !hasSpace;
+        isFull = isLow && graceBytes <= 0;
+        if (hasSpace) {
+            graceBytes = GRACE_BYTES;
+        }
+    }
+}
