@@ -18,7 +18,7 @@ import io.consenso.StateMachine;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.EngineFactory;
-import io.consenso.runtime.internal.apply.Replication;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.member.LongIds;
@@ -444,9 +444,9 @@ public final class Replica implements AutoCloseable {
 
         private Replica startOn(Node node) throws IOException {
             EngineFactory<?> protocol = required(engine, "engine");
-            Replication replication = witnesses.contains(node.self())
-                    ? new Replication.Witness()
-                    : Replication.of(required(state, "stateMachine"));
+            ReplicationStyle replication = witnesses.contains(node.self())
+                    ? new ReplicationStyle.Witness()
+                    : ReplicationStyle.of(required(state, "stateMachine"));
             LongIds.requireAllowed(options, List.of(node.self()));
             node.acquire(group);
             Replica replica;

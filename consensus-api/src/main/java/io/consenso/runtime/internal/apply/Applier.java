@@ -9,7 +9,6 @@ import io.consenso.GroupPosition;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
@@ -45,11 +44,10 @@ final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
     private final ReplicaContext context;
-    private final Replication replication;
+    private final ReplicationStyle replication;
     private final ReplicatedState machine;
     private final Sessions sessions;
-    private final Optional<Decisions> decisions;
-    private final Optional<Execution> execution;
+    private final ReplicationStyle.Preparation preparation;
     private final Proposals proposals;
     private final OwnReplies answers;
     private final OwnSession own;
@@ -71,8 +69,7 @@ final class Applier {
     /**
      * @param wake called when the loop lane has something to send
      */
-    Applier(ReplicaContext context, Replication replication, LocalRequests requests, Sessions sessions, Runnable wake) {
-        ReplicaOptions options = context.options();
+    Applier(ReplicaContext context, ReplicationStyle replication, LocalRequests requests, Sessions sessions, Runnable wake) {
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
@@ -83,19 +80,12 @@ final class Applier {
         this.wake = wake;
         supported = context.version();
         machine = replication.state();
-        decisions = replication instanceof Replication.SemiActive semiActive
-                ? Optional.of(new Decisions(semiActive.state(), options))
-                : Optional.empty();
-        execution = replication instanceof Replication.Passive passive
-                ? Optional.of(new Execution(passive.state(), sessions, options))
-                : Optional.empty();
+        preparation = replication.newPreparation(sessions, context.options());
     }
 
     /** Makes decisions for commands or executes requests on the leader. Does not change the state. */
     PreparedEntry execute(Work work) throws MalformedFrameException {
-        return decisions.isPresent()
-                ? decisions.get().decide(work)
-                : execution.orElseThrow().execute(work, changedAt);
+        return preparation.prepare(work, changedAt);
     }
 
     /**
@@ -129,7 +119,7 @@ final class Applier {
         long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
         long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
         // Primary order: an update is valid only for the state that it was computed on.
-        boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;
+        boolean isStale = replication.logsUpdates() && batch.base() != changedAt;
         int ordinal = 0;
         List<OpenSession> closing = new ArrayList<>();
         for (CommandBlock block : batch.blocks()) {
@@ -256,7 +246,7 @@ final class Applier {
             Bytes payload = reader.next();
             Bytes companion = isPaired ? reader.next() : Bytes.EMPTY;
             if (!session.isNext(sequence, block.floor())) {
-                InvariantViolation.check(execution.isEmpty(), "an update of a command that is not next in its session");
+                InvariantViolation.check(!replication.logsUpdates(), "an update of a command that is not next in its session");
                 continue;
             }
             Reply reply = block.isRejected(sequence)
@@ -409,7 +399,7 @@ final class Applier {
     SnapshotHeader capture() {
         SnapshotHeader.Builder header = sessions.capture().toBuilder()
                 .setStyle(replication.style())
-                .setChangedAt(execution.isPresent() ? changedAt : 0)
+                .setChangedAt(replication.logsUpdates() ? changedAt : 0)
                 .setCompressed(Format.COMPRESSED_SNAPSHOTS.isWritten(context.options(), version));
         if (!version.equals(Version.FIRST)) {
             header.setVersion(EntryCodec.toProto(version));

@@ -48,7 +48,7 @@ public final class ApplyLane {
     private static final long QUICK_NANOS = 500_000;
 
     private final ReplicaContext context;
-    private final Replication replication;
+    private final ReplicationStyle replication;
     private final ReplicatedState machine;
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
@@ -95,7 +95,7 @@ public final class ApplyLane {
 
     public ApplyLane(
             ReplicaContext context,
-            Replication replication,
+            ReplicationStyle replication,
             LogTail tail,
             LocalRequests requests,
             SnapshotTrigger trigger,
@@ -123,7 +123,7 @@ public final class ApplyLane {
         return applied;
     }
 
-    public Replication replication() {
+    public ReplicationStyle replication() {
         return replication;
     }
 

@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.apply.Replication;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
 
 /**
  * Checks that the transport can carry all frames of a replica. A frame that is too long would be sent repeatedly but
@@ -19,7 +19,7 @@ record FrameLimit(int bytesMax) {
     /**
      * Throws {@link IllegalArgumentException} if a frame could become too long. The message names the option to change.
      */
-    void require(ReplicaOptions options, Replication replication, EngineFactory<?> engine) {
+    void require(ReplicaOptions options, ReplicationStyle replication, EngineFactory<?> engine) {
         require("snapshotChunkBytes of " + options.snapshotChunkBytes(), options.snapshotChunkBytes());
         require("the engine's entriesBytesMax", engine.messageBytesMax(0));
         String largest = options.commandBytesMax() >= options.batchBytesMax()

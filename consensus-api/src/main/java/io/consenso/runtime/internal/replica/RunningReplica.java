@@ -19,7 +19,7 @@ import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.apply.Replication;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
@@ -79,7 +79,7 @@ public final class RunningReplica implements ServedReplica {
     private final Optional<ClientServer> clients;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, Replication replication) throws IOException {
+    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication) throws IOException {
         this.context = context;
         engine = setup.engine().name();
         isWitness = setup.isWitness();

@@ -12,7 +12,7 @@ import io.consenso.StateMachine;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.apply.Replication;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.spi.Entry;
 import java.io.InputStream;
 import java.util.List;
@@ -22,8 +22,8 @@ final class FrameLimitTest {
     private static final int MIB = 1 << 20;
     private static final ReplicaOptions DEFAULTS = ReplicaOptions.defaults();
 
-    private final Replication active = Replication.of(new Nothing());
-    private final Replication semiActive = Replication.of(new NothingDecided());
+    private final ReplicationStyle active = ReplicationStyle.of(new Nothing());
+    private final ReplicationStyle semiActive = ReplicationStyle.of(new NothingDecided());
 
     @Test
     void namesTheOptionThatAllowsTooLongFrames() {
@@ -61,7 +61,7 @@ final class FrameLimitTest {
     }
 
     private static void assertRefused(
-            int frameBytesMax, ReplicaOptions options, Replication replication, long entriesBytesMax, String option) {
+            int frameBytesMax, ReplicaOptions options, ReplicationStyle replication, long entriesBytesMax, String option) {
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> new FrameLimit(frameBytesMax).require(options, replication, new Sizes(entriesBytesMax)))

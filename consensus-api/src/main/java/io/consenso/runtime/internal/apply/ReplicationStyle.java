@@ -10,12 +10,16 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.wire.PreparedEntry;
+import io.consenso.runtime.internal.wire.Work;
 import io.consenso.runtime.proto.Style;
+import io.consenso.spi.MalformedFrameException;
 import java.io.InputStream;
 import java.util.Locale;
 
 /** Hides the differences between the three replication styles from the rest of the runtime. */
-public sealed interface Replication {
+public sealed interface ReplicationStyle {
     /** Returns the style as it is stored in entries and snapshots. */
     Style style();
 
@@ -33,6 +37,23 @@ public sealed interface Replication {
     /** Creates the object that forms entries on the leader. The executor runs steps that need the state machine. */
     default EntryMaker newEntryMaker(PrimaryTurn.Executor executor) {
         return new PrimaryTurn(style(), executor);
+    }
+
+    /** The step of a leader that needs the state machine. It does not change the state. Apply lane only. */
+    interface Preparation {
+        /** @param changedAt the last entry that has changed the state */
+        PreparedEntry prepare(Work work, long changedAt) throws MalformedFrameException;
+    }
+
+    default Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
+        return (work, changedAt) -> {
+            throw new InvariantViolation("the leader of " + name(style()) + " replication prepares no entries");
+        };
+    }
+
+    /** Returns whether entries contain updates, which are valid only for the state that they were computed on. */
+    default boolean logsUpdates() {
+        return false;
     }
 
     /** Returns whether a second value follows each command in a block. */
@@ -62,7 +83,7 @@ public sealed interface Replication {
      * Returns the replication for a state, whose calls get the context class loader of the calling thread. Throws {@link
      * IllegalArgumentException} if the state implements more than one style.
      */
-    static Replication of(ReplicatedState state) {
+    static ReplicationStyle of(ReplicatedState state) {
         boolean isDeciding = state instanceof DecidingStateMachine;
         boolean isPrimary = state instanceof PrimaryStateMachine;
         if ((isDeciding && isPrimary) || (state instanceof StateMachine && (isDeciding || isPrimary))) {
@@ -79,7 +100,7 @@ public sealed interface Replication {
     }
 
     /** The replica is a witness: it has no state and applies no commands. */
-    record Witness() implements Replication {
+    record Witness() implements ReplicationStyle {
         @Override
         public Style style() {
             return Style.WITNESS;
@@ -118,7 +139,7 @@ public sealed interface Replication {
     }
 
     /** Every replica executes every command. */
-    record Active(StateMachine state) implements Replication {
+    record Active(StateMachine state) implements ReplicationStyle {
         @Override
         public EntryMaker newEntryMaker(PrimaryTurn.Executor executor) {
             return new EntryMaker() {};
@@ -136,10 +157,16 @@ public sealed interface Replication {
     }
 
     /** Every replica executes every command. The companion is the leader's decision. */
-    record SemiActive(DecidingStateMachine state) implements Replication {
+    record SemiActive(DecidingStateMachine state) implements ReplicationStyle {
         @Override
         public Style style() {
             return Style.SEMI_ACTIVE;
+        }
+
+        @Override
+        public Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
+            Decisions decisions = new Decisions(state, options);
+            return (work, changedAt) -> decisions.decide(work);
         }
 
         /** The last command and its decision may exceed the maximum size of a batch. */
@@ -155,10 +182,20 @@ public sealed interface Replication {
     }
 
     /** The primary has executed the command. The payload is the update, and the companion is the reply. */
-    record Passive(PrimaryStateMachine state) implements Replication {
+    record Passive(PrimaryStateMachine state) implements ReplicationStyle {
         @Override
         public Style style() {
             return Style.PASSIVE;
+        }
+
+        @Override
+        public Preparation newPreparation(Sessions sessions, ReplicaOptions options) {
+            return new Execution(state, sessions, options)::execute;
+        }
+
+        @Override
+        public boolean logsUpdates() {
+            return true;
         }
 
         @Override
