@@ -22,7 +22,6 @@ import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.member.LongIds;
-import io.consenso.runtime.internal.member.VersionAgreement;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.KnownIdentity;
@@ -457,7 +456,8 @@ public final class Replica implements AutoCloseable {
                                 () -> StoredState.emptyWithId(
                                         node.resources().host().random().nextLong() | 1));
                 Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
-                replica = new Replica(node, group, new RunningReplica(context(node), new GroupSetup<>(founders, protocol, replication.style()), replication));
+                GroupSetup<?> setup = new GroupSetup<>(founders, protocol, replication.style());
+                replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
             } catch (Throwable t) {
                 node.release(group);
                 throw t;
@@ -492,12 +492,10 @@ public final class Replica implements AutoCloseable {
             return membership;
         }
 
-        private ReplicaContext context(Node node) {
+        private ReplicaContext context(Node node, GroupSetup<?> setup) {
             ReplicaHost host = new ReplicaHost(node.resources().host());
             Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
-            Version version = witnesses.contains(node.self())
-                    ? VersionAgreement.supportedByWitness(options)
-                    : VersionAgreement.supported(options);
+            Version version = setup.kind().supported(options);
             return new ReplicaContext(
                     node.resources(),
                     group,

@@ -36,8 +36,8 @@ final class IdentityMutants {
                 mutant(
                         "restore-keeps-the-history",
                         "A restored backup begins a new history.",
-                        "RunningReplica",
-                        "state.beginHistoryIfRestored(parts, newest.get().meta().index());",
+                        "ReplicaAssembly",
+                        "state.beginHistoryIfRestored(context, newest.get().meta().index());",
                         "",
                         "GroupIdentityTest#aClientFailsAfterARestoreAndANewOneWorks"),
                 mutant(

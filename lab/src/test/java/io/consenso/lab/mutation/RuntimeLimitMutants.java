@@ -98,7 +98,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",
-                        "RunningReplica",
+                        "ReplicaAssembly",
                         "context.host().await(loop.operations().resign(), left);",
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
@@ -161,7 +161,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "frame-limit-not-checked",
                         "A replica does not start if its options allow messages that are longer than a frame.",
-                        "RunningReplica",
+                        "ReplicaAssembly",
                         "new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());",
                         "",
                         "ReplicaGroupTest#aReplicaWhoseCommandsCouldBeLongerThanAFrameDoesNotStart"),

@@ -310,7 +310,7 @@ final class RuntimeMutants {
                         "update-applied-to-another-state",
                         "An update is applied only to the state on which it was computed (Zab: primary order).",
                         "Applier",
-                        "boolean isStale = batch.style() == Style.PASSIVE && batch.base() != changedAt;",
+                        "boolean isStale = replication.logsUpdates() && batch.base() != changedAt;",
                         "boolean isStale = false;",
                         "ReplicaPrimaryTest#anUpdateThatWasComputedWithoutOneThatPrecedesItIsPassedOverAndItsRequestExecutedAgain"),
                 mutant(
@@ -324,7 +324,7 @@ final class RuntimeMutants {
                         "last-change-left-out-of-the-snapshot",
                         "A snapshot contains the index of the last entry that changed the state.",
                         "Applier",
-                        ".setChangedAt(execution.isPresent() ? changedAt : 0)",
+                        ".setChangedAt(replication.logsUpdates() ? changedAt : 0)",
                         "",
                         "ReplicaPrimaryTest#aBackupFarBehindCatchesUpBySnapshotAndMayBecomePrimary"));
     }

@@ -58,9 +58,8 @@ public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engi
         return group.toBuilder().clearContinuations().build();
     }
 
-    /** Returns whether this replica votes but stores no commands. */
-    public boolean isWitness() {
-        return style == Style.WITNESS;
+    public MemberKind kind() {
+        return style == Style.WITNESS ? MemberKind.WITNESS : MemberKind.FULL;
     }
 
     /** Returns the members that formed the group. */

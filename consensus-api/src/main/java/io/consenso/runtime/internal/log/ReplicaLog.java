@@ -6,9 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -51,18 +49,12 @@ public final class ReplicaLog {
         if (!ready.persist().isEmpty()) {
             stored.count(ready.persist(), tail.lastIndex());
         }
-        Log.Batch change = stored.toStored(stored.isOfWitness() ? withoutCommands(ready.persist()) : ready.persist());
+        Log.Batch change = stored.toStored(stored.kind().toStore(ready.persist()));
         if (!change.isEmpty()) {
             tail.append(ready.batch(), change);
             writeCount = stored.counts().own(tail.lastIndex());
         }
         return change;
-    }
-
-    /** A removed witness can receive commands from a member that no longer knows what it was. */
-    private static Log.Batch withoutCommands(Log.Batch batch) {
-        List<Entry> entries = batch.entries().stream().map(Entry::forWitness).toList();
-        return new Log.Batch(batch.hardState(), batch.truncateFrom(), entries, batch.compactTo());
     }
 
     /** Returns the {@linkplain WriteCounts write count}, including the writes in progress. */

@@ -31,11 +31,11 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
      * it would confirm commands that it does not have.
      */
     private void requireCommands() {
-        if (state.isOfWitness() && !setup.isWitness()) {
+        if (!state.kind().hasState() && setup.kind().hasState()) {
             throw new IllegalArgumentException("this storage belongs to a witness and lacks the commands of the group; "
                     + "start the replica with witnesses, or with an empty storage and join");
         }
-        state.setOfWitness(setup.isWitness());
+        state.setKind(setup.kind());
     }
 
     /**

@@ -40,7 +40,7 @@ public final class StoredState {
     private Optional<GroupConfig> group;
     private final Set<Long> replaced = new TreeSet<>();
 
-    private boolean isOfWitness;
+    private MemberKind kind;
     private boolean hasJoined;
     private Version version;
     private boolean changed;
@@ -71,7 +71,7 @@ public final class StoredState {
             isRestored = state.getRestored();
             groupId = state.getGroupId();
             hasJoined = state.getJoined();
-            isOfWitness = state.getWitness();
+            kind = state.getWitness() ? MemberKind.WITNESS : MemberKind.FULL;
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
@@ -96,12 +96,12 @@ public final class StoredState {
         return isRestored;
     }
 
-    void setOfWitness(boolean isWitness) {
-        isOfWitness = isWitness;
+    void setKind(MemberKind started) {
+        kind = started;
     }
 
-    public boolean isOfWitness() {
-        return isOfWitness;
+    public MemberKind kind() {
+        return kind;
     }
 
     /** Returns a description of each time that the group was restored, or continued with one replica. */
@@ -297,7 +297,7 @@ public final class StoredState {
         counts.writeTo(state);
         state.setJoined(hasJoined);
         state.setGroupId(groupId);
-        state.setWitness(isOfWitness);
+        state.setWitness(kind == MemberKind.WITNESS);
         if (!version.equals(Version.FIRST)) {
             state.setVersion(EntryCodec.toProto(version));
         }

@@ -4,7 +4,6 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
@@ -79,7 +78,7 @@ public final class CurrentEngine<M> {
         Optional<Membership> members =
                 restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
         progress = IdleEngine.progress(
-                setup.isWitness() ? Role.WITNESS : members.isPresent() ? Role.FOLLOWER : Role.LEARNER,
+                setup.kind().firstRole(members.isPresent()),
                 0,
                 restored.map(SnapshotMeta::index).orElse(0L),
                 members.orElse(Membership.of(List.of(context.self()))));

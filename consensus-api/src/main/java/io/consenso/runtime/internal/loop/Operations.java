@@ -97,16 +97,13 @@ public final class Operations {
         return transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
     }
 
-    /**
-     * Returns whether this replica has no work and its whole log is committed. The leader does not tell a witness at once
-     * what is committed.
-     */
+    /** Returns whether this replica has no work and its whole log is committed. */
     boolean isReplicaIdle() {
         Progress progress = current.progress();
         return !current.isRepairing()
                 && parts.requests().isIdle()
                 && isIdle()
-                && (parts.setup().isWitness() || progress.commitIndex() == parts.log().tail().lastIndex())
+                && parts.setup().kind().isSettled(progress.commitIndex(), parts.log().tail().lastIndex())
                 && progress.successor().isEmpty()
                 && progress.fetch().isEmpty()
                 && progress.membership().change().isEmpty();

@@ -90,11 +90,8 @@ public final class GroupFormation {
      */
     public void follow(Membership members) {
         stored.follow(context.self(), members);
-        if (peers.isListed() && members.isWitness(context.self()) != setup.isWitness()) {
-            throw new IllegalStateException(
-                    setup.isWitness()
-                            ? context.self() + " was started as a witness, but the group has added it as a full member"
-                            : context.self() + " is a witness of this group; start it with witnesses");
+        if (peers.isListed()) {
+            setup.kind().requireListedIn(members, context.self());
         }
         addresses.follow(members);
         invitations.withdraw(members.members().keySet());
@@ -167,7 +164,7 @@ public final class GroupFormation {
         invitations.answered(from, storageId);
         boolean isOfMember = introduction.getMember() && !fence.isOther(from, storageId);
         confirmations.add(from, isOfMember);
-        if (isOfMember && setup.isWitness() && isMember() && peers.isListed(from)) {
+        if (isOfMember && !setup.kind().hasState() && isMember() && peers.isListed(from)) {
             context.identity().learn(introduction.getGroupId());
         }
         joinIfConfirmed();

@@ -49,7 +49,7 @@ public final class StorageFence {
         boolean isKnown = peers.storageOf(from).isPresent();
         if (!isKnown && stored.isMember()) {
             invitations.heardUnknown(from);
-        } else if (setup.isWitness()
+        } else if (!setup.kind().hasState()
                 && envelope.kind() == Envelope.Kind.ENGINE
                 && stored.isMember()
                 && inquiry.isDue(envelope.version())) {

@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.wire.SupportedVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,19 +34,6 @@ public final class VersionAgreement {
     public VersionAgreement(PeerId self, Version own) {
         this.self = self;
         this.own = own;
-    }
-
-    /**
-     * Returns the version that a witness of this build supports. It understands all versions of the application, because it
-     * stores no commands.
-     */
-    public static Version supportedByWitness(ReplicaOptions options) {
-        return new Version(options.libraryVersion(), Integer.MAX_VALUE);
-    }
-
-    /** Returns the version that a replica of this build with these options supports. */
-    public static Version supported(ReplicaOptions options) {
-        return new Version(options.libraryVersion(), options.version());
     }
 
     /** Records the version that a peer has reported. */

@@ -190,7 +190,7 @@ public final class Repair<M> extends IdleEngine<M> {
     private Progress.Fetch lowered(Progress.Fetch offer, long needed) {
         LogPosition floor = parts.log().tail().floor();
         Membership members = offer.meta().membership();
-        return parts.log().stored().isOfWitness() && needed == floor.index() && members.index() <= needed
+        return !parts.log().stored().kind().hasState() && needed == floor.index() && members.index() <= needed
                 ? new Progress.Fetch(offer.from(), new SnapshotMeta(needed, floor.epoch(), members))
                 : offer;
     }

@@ -47,7 +47,7 @@ public final class SnapshotSupplier {
     /** Offers the newest snapshot. If it is too old, takes one for the next request. A witness has no state to offer. */
     public void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, long commitIndex) {
         GroupIdentity own = context.identity().get().orElseThrow();
-        if (setup.isWitness() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
+        if (!setup.kind().hasState() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
             return;
         }
         SnapshotSupply.Builder supply = SnapshotSupply.newBuilder().setIdentity(IdentityCodec.encode(own));

@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -42,7 +43,7 @@ public final class SnapshotTransfer {
     private static final int UNANSWERED_MAX = 2;
 
     private final String name;
-    private final boolean isWitness;
+    private final MemberKind kind;
     private final SnapshotStore store;
     private final Host host;
     private final Host.Lane lane;
@@ -73,13 +74,12 @@ public final class SnapshotTransfer {
     private volatile Optional<Fetch> held = Optional.empty();
 
     /**
-     * @param isWitness whether this replica needs only the positions of the snapshots, not their contents
      * @param lane writes the snapshot
      * @param holdLane runs short tasks, which a slow disk must not delay
      */
     SnapshotTransfer(
             String name,
-            boolean isWitness,
+            MemberKind kind,
             SnapshotStore store,
             Host host,
             Host.Lane lane,
@@ -90,7 +90,7 @@ public final class SnapshotTransfer {
             Consumer<Stored> onFetched,
             Consumer<Fetch> onFailed) {
         this.name = name;
-        this.isWitness = isWitness;
+        this.kind = kind;
         this.store = store;
         this.host = host;
         this.lane = lane;
@@ -170,7 +170,7 @@ public final class SnapshotTransfer {
         requests++;
         // The store keeps the received chunks. Requests to another peer may never be answered.
         closeWriting();
-        if (fetch.isPresent() && !isFinished() && isWitness) {
+        if (fetch.isPresent() && !isFinished() && !kind.hasState()) {
             finishWithoutData(fetch.get().meta());
         } else if (fetch.isPresent() && !isFinished()) {
             LOG.info(

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
@@ -32,7 +33,7 @@ public record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotSe
     }
 
     public static Snapshots of(
-            ReplicaContext context, boolean isWitness, IntactSnapshots store, FrameSender frames, Events events) {
+            ReplicaContext context, MemberKind kind, IntactSnapshots store, FrameSender frames, Events events) {
         Host host = context.host();
         Host.Lane writing = host.lane(context.name() + "-snapshot");
         Host.Lane transferring = host.lane(context.name() + "-transfer");
@@ -53,7 +54,7 @@ public record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotSe
                         events::replace),
                 new SnapshotTransfer(
                         context.name(),
-                        isWitness,
+                        kind,
                         store,
                         host,
                         writing,

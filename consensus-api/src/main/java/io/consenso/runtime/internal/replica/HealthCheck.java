@@ -1,0 +1,46 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.replica;
+
+import io.consenso.Health;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Storage;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
+record HealthCheck(ReplicaContext context, ReplicaAssembly parts) {
+    /** A write or a call of the state machine hangs if it takes longer. */
+    private static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
+
+    Health health() {
+        Optional<String> end =
+                parts.isClosed() ? Optional.of("closed") : parts.loop.fault().map(cause -> "halted: " + cause);
+        return new Health(end.isEmpty(), end.or(this::problem));
+    }
+
+    Optional<String> damage() {
+        return parts.isClosed()
+                ? Optional.empty()
+                : parts.loop.engine().repair().or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
+    }
+
+    private Optional<String> problem() {
+        Optional<String> repair = parts.loop.engine().repair();
+        long longAgo = context.host().nanoTime() - HANGING_NANOS;
+        if (context.node().log().isWritingSince(longAgo)) {
+            return Optional.of("the disk hangs");
+        } else if (parts.apply.isBusySince(longAgo)) {
+            return Optional.of("the state machine or a callback hangs");
+        } else if (repair.isPresent()) {
+            return repair;
+        } else if (!parts.loop.engine().isMember()) {
+            return Optional.of("not a member of the group");
+        } else if (parts.loop.progress().leader().isEmpty()) {
+            return Optional.of("no leader is known");
+        } else if (context.node().log().space().isFull()) {
+            return Optional.of("the disk is nearly full");
+        }
+        return parts.loop.progress().fetch().map(fetch -> "fetches a snapshot from " + fetch.from());
+    }
+}

@@ -1,0 +1,252 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.replica;
+
+import io.consenso.ForeignText;
+import io.consenso.LogPosition;
+import io.consenso.Membership;
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.log.StartChecks;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.loop.LoopLane;
+import io.consenso.runtime.internal.loop.LoopParts;
+import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.CloseWait;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.remote.ClientServer;
+import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Log;
+import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the parts of a replica, connects them, and ends them in the right order. */
+final class ReplicaAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssembly.class);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
+
+    final ReplicaLog log;
+    final LocalRequests requests;
+    final ApplyLane apply;
+    final Snapshots snapshots;
+    final ReplicaLoop<?> loop;
+
+    private final ReplicaContext context;
+    private final LoopLane lane;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile Optional<ClientServer> clients = Optional.empty();
+
+    /** Restores the newest snapshot and creates the parts. They are idle until {@link #start}. */
+    ReplicaAssembly(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication) throws IOException {
+        this.context = context;
+        ReplicaOptions options = context.options();
+        new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());
+        Log stored = context.storage().log(context.group());
+        StoredState state = new StoredState(stored.hardState(), context.storage().storageId(), setup.engine().name());
+        StartChecks checks = new StartChecks(context, setup, state);
+        checks.requireSettings();
+        context.identity().learn(state.groupId());
+        LOG.info("{}: {}", context.name(), setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
+        state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
+        LogTail tail = new LogTail(
+                stored,
+                options.cacheBytes(),
+                options.unsyncedBytesMax(),
+                context.node().cachedBytes());
+        lane = new LoopLane(context);
+        requests = new LocalRequests(context, this::wake);
+        SnapshotTrigger trigger = new SnapshotTrigger(
+                options, context.self(), setup.founders(), context.host().nanoTime());
+        apply = new ApplyLane(context, replication, tail, requests, trigger, new FromApply());
+        IntactSnapshots store = new IntactSnapshots(context.storage(), context.group());
+        // Only a member can be repaired. For others, the store says what is wrong.
+        Optional<SnapshotStore.Stored> newest = state.isMember()
+                ? store.latest()
+                : context.storage().snapshots(context.group()).latest();
+        checks.requireVoters(newest.map(snapshot -> snapshot.meta().membership()));
+        try {
+            newest = restoreUnlessDamaged(store, newest);
+            if (newest.isPresent()) {
+                state.beginHistoryIfRestored(context, newest.get().meta().index());
+            }
+            FrameSender frames = new FrameSender(context, state);
+            snapshots = Snapshots.of(context, setup.kind(), store, frames, new FromSnapshots());
+            log = new ReplicaLog(context, state, tail);
+            loop = new ReplicaLoop<>(
+                    new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots), newest.map(SnapshotStore.Stored::meta));
+        } catch (Throwable t) {
+            // The restored sessions draw from the budget.
+            apply.close();
+            throw t;
+        }
+    }
+
+    private Optional<SnapshotStore.Stored> restoreUnlessDamaged(
+            IntactSnapshots store, Optional<SnapshotStore.Stored> snapshot) throws IOException {
+        try {
+            if (snapshot.isPresent()) {
+                apply.restoreNow(store, snapshot.get());
+            }
+            return snapshot;
+        } catch (IntactSnapshots.DamagedException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Lets the replica receive frames and run. */
+    void start(ServedReplica served) {
+        context.host().started(loop.end()::halt);
+        context.transport().subscribe(context.group(), loop.router());
+        clients = context.options().servesClients()
+                ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server()))
+                : Optional.empty();
+        clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
+        lane.wake();
+    }
+
+    CompletableFuture<SnapshotMeta> checkpoint() {
+        CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
+        context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        apply.checkpoint(future);
+        return future;
+    }
+
+    boolean isClosed() {
+        return closed.get();
+    }
+
+    /** Stops the replica and ends its lanes. Returns false if that has happened before. */
+    boolean close(long handOverUntilNanos, CloseWait wait) {
+        if (!closed.compareAndSet(false, true)) {
+            return false;
+        }
+        long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
+        context.host().await(loop.operations().resign(), left);
+        context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
+        loop.end().close();
+        apply.close();
+        snapshots.close();
+        clients.ifPresent(ClientServer::close);
+        context.node().log().awaitWritten();
+        context.callbacks().close(wait);
+        context.host().closed();
+        return true;
+    }
+
+    private void wake(LocalRequests.Wake wake) {
+        switch (wake) {
+            case NOW -> lane.wake();
+            case SOON -> lane.wakeApart();
+            case NONE -> {}
+        }
+    }
+
+    /** Connects the snapshots with the other parts. */
+    private final class FromSnapshots implements Snapshots.Events {
+        @Override
+        public Progress progress() {
+            return loop.progress();
+        }
+
+        @Override
+        public Future<?> replace() {
+            return checkpoint();
+        }
+
+        @Override
+        public void fetched(SnapshotStore.Stored snapshot) {
+            apply.restore(
+                    snapshots.store(),
+                    snapshot,
+                    meta -> {
+                        loop.engine().snapshotInstalled(meta);
+                        context.callbacks().tell(listener -> listener.onSnapshot(meta, true));
+                    },
+                    loop.engine()::snapshotLost);
+        }
+
+        @Override
+        public void fetchFailed(Progress.Fetch fetch) {
+            loop.engine().fetchFailed(fetch);
+        }
+    }
+
+    /** Connects the state machine with the other parts. */
+    private final class FromApply implements ApplyLane.Events {
+        @Override
+        public void wake() {
+            lane.wake();
+        }
+
+        @Override
+        public void captured(
+                LogPosition at,
+                Membership members,
+                SnapshotTrigger.Kept kept,
+                SnapshotHeader header,
+                ReplicatedState.Snapshot state,
+                List<CompletableFuture<SnapshotMeta>> checkpoints) {
+            SnapshotMeta meta = new SnapshotMeta(at.index(), at.epoch(), members);
+            snapshots
+                    .writer()
+                    .write(
+                            meta,
+                            header,
+                            state,
+                            checkpoints,
+                            written -> {
+                                loop.engine().snapshotTaken(written, kept);
+                                context.callbacks().tell(listener -> listener.onSnapshot(written, false));
+                            },
+                            apply::captureFinished);
+        }
+
+        @Override
+        public Membership founders() {
+            return loop.engine().founders().orElseThrow();
+        }
+
+        @Override
+        public boolean isSnapshotFetched() {
+            return !loop.operations().demand().isUrgent() && snapshots.server().isFetched();
+        }
+
+        @Override
+        public boolean isSnapshotServed() {
+            return snapshots.server().isServing();
+        }
+
+        @Override
+        public void unreadable(UncheckedIOException cause) {
+            loop.engine().unreadable(cause);
+        }
+
+        @Override
+        public void fault(Throwable cause) {
+            loop.end().halt(cause);
+        }
+    }
+}
