@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Loop lane only.
  */
 public final class ReadAhead implements LogView {
-    /** A longer read is drawn from the budget only when its length is known. */
+    /** A read that may be longer than this or than the share is drawn from the budget only when its length is known. */
     private static final long RESERVED_BYTES_MAX = 16 << 20;
 
     private final LogTail tail;
     private final Host.Lane lane;
     private final MemoryBudget.Account account;
+    private final long reservedBytesMax;
     private final Runnable wake;
 
     /** How many bytes the engine lacks from each index on. */
@@ -50,6 +51,7 @@ public final class ReadAhead implements LogView {
         this.lane = lane;
         this.wake = wake;
         account = budget.open(MemoryBudget.Use.LOG_READS);
+        reservedBytesMax = Math.min(RESERVED_BYTES_MAX, budget.bytesMax(MemoryBudget.Use.LOG_READS));
     }
 
     /** Shows the engine what has been read. Call it before the inputs of a run. */
@@ -77,9 +79,9 @@ public final class ReadAhead implements LogView {
 
     private void startReading() {
         long bytes = wanted.values().stream()
-                .mapToLong(each -> Math.min(each, RESERVED_BYTES_MAX))
+                .mapToLong(each -> Math.min(each, reservedBytesMax))
                 .sum();
-        if (account.heldBytes() > 0 || account.acquireOrWait(Math.min(bytes, RESERVED_BYTES_MAX), wake)) {
+        if (account.heldBytes() > 0 || account.acquireOrWait(Math.min(bytes, reservedBytesMax), wake)) {
             isReading = true;
             tail.watchChanges();
             Map<Long, Long> asked = new TreeMap<>(wanted);
