@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import static io.consenso.engine.parts.internal.OptionChecks.requirePositive;
+import static io.consenso.engine.parts.internal.OptionChecks.requireTimeouts;
+
 import io.consenso.engine.parts.LeaseTerms;
 import java.time.Duration;
 import java.util.Optional;
@@ -89,12 +92,6 @@ public final class PaxosOptions {
 
     LeaseTerms leaseTerms() {
         return leaseTerms;
-    }
-
-    private static void requirePositive(String name, long value) {
-        if (value <= 0) {
-            throw new IllegalArgumentException(name + " must be positive, is " + value);
-        }
     }
 
     /**
@@ -242,15 +239,10 @@ public final class PaxosOptions {
 
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public PaxosOptions build() {
-            requirePositive("electionTimeout", electionTimeout.toNanos());
-            requirePositive("heartbeatInterval", heartbeatInterval.toNanos());
+            requireTimeouts(electionTimeout, heartbeatInterval);
             requirePositive("slotsMax", slotsMax);
             requirePositive("entriesBytesMax", entriesBytesMax);
             requirePositive("uncommittedBytesMax", uncommittedBytesMax);
-            if (heartbeatInterval.multipliedBy(2).compareTo(electionTimeout) > 0) {
-                throw new IllegalArgumentException("heartbeatInterval must be at most half of electionTimeout, is "
-                        + heartbeatInterval + " of " + electionTimeout);
-            }
             return new PaxosOptions(copy());
         }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.raft;
 
+import static io.consenso.engine.parts.internal.OptionChecks.requirePositive;
+import static io.consenso.engine.parts.internal.OptionChecks.requireTimeouts;
+
 import io.consenso.engine.parts.LeaseTerms;
 import java.time.Duration;
 import java.util.OptionalDouble;
@@ -182,23 +185,12 @@ public final class RaftOptions {
 
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public RaftOptions build() {
-            requirePositive("electionTimeout", electionTimeout.toNanos());
-            requirePositive("heartbeatInterval", heartbeatInterval.toNanos());
+            requireTimeouts(electionTimeout, heartbeatInterval);
             requirePositive("inFlightMessagesMax", inFlightMessagesMax);
             requirePositive("inFlightBytesMax", inFlightBytesMax);
             requirePositive("entriesBytesMax", entriesBytesMax);
             requirePositive("uncommittedBytesMax", uncommittedBytesMax);
-            if (heartbeatInterval.multipliedBy(2).compareTo(electionTimeout) > 0) {
-                throw new IllegalArgumentException("heartbeatInterval must be at most half of electionTimeout, is "
-                        + heartbeatInterval + " of " + electionTimeout);
-            }
             return new RaftOptions(copy());
-        }
-
-        private static void requirePositive(String name, long value) {
-            if (value <= 0) {
-                throw new IllegalArgumentException(name + " must be positive, is " + value);
-            }
         }
 
         private Builder copy() {
