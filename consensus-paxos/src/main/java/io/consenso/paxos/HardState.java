@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import static io.consenso.engine.parts.internal.FieldWriter.numberSize;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.parts.internal.FieldWriter;
 import io.consenso.paxos.proto.StoredPromise;
 
 /**
@@ -26,13 +29,13 @@ record HardState(long promised, long watermark, int incarnation) {
                         + incarnation);
     }
 
+    /** Needs no builder, because nearly every write contains a new watermark. */
     Bytes encode() {
-        return Bytes.wrap(StoredPromise.newBuilder()
-                .setPromised(promised)
-                .setWatermark(watermark)
-                .setIncarnation(incarnation)
-                .build()
-                .toByteArray());
+        return new FieldWriter(numberSize(promised) + numberSize(watermark) + numberSize(incarnation))
+                .number(StoredPromise.PROMISED_FIELD_NUMBER, promised)
+                .number(StoredPromise.WATERMARK_FIELD_NUMBER, watermark)
+                .number(StoredPromise.INCARNATION_FIELD_NUMBER, incarnation)
+                .toBytes();
     }
 
     static HardState decode(Bytes bytes) {

@@ -16,6 +16,11 @@ import java.util.List;
 final class PaxosCodec implements EngineFactory.Codec<Message> {
     @Override
     public Frame encode(Message message) {
+        Frame frequent = FrequentFrames.encode(message);
+        return frequent != null ? frequent : encodeAny(message);
+    }
+
+    static Frame encodeAny(Message message) {
         return HeaderedFrame.encode(HeaderWriter.header(message).toByteArray(), entries(message));
     }
 
@@ -32,6 +37,11 @@ final class PaxosCodec implements EngineFactory.Codec<Message> {
 
     @Override
     public Message decode(Bytes frame) throws MalformedFrameException {
+        Message frequent = FrequentFrames.decode(frame);
+        return frequent != null ? frequent : decodeAny(frame);
+    }
+
+    static Message decodeAny(Bytes frame) throws MalformedFrameException {
         HeaderedFrame parts = HeaderedFrame.decode(frame);
         try {
             return HeaderReader.message(Header.parseFrom(parts.header().toArray()), parts.payloads());

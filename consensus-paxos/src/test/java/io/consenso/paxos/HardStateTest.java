@@ -20,6 +20,20 @@ class HardStateTest {
     }
 
     @Test
+    void hasTheBytesOfTheGeneratedCode() {
+        for (int bits = 0; bits < Long.SIZE; bits++) {
+            long promised = (1L << bits) - 1;
+            long watermark = Long.MAX_VALUE >>> bits;
+            int incarnation = (int) (promised % Ballot.INCARNATIONS);
+            assertThat(new HardState(promised, watermark, incarnation).encode())
+                    .isEqualTo(stored(StoredPromise.newBuilder()
+                            .setPromised(promised)
+                            .setWatermark(watermark)
+                            .setIncarnation(incarnation)));
+        }
+    }
+
+    @Test
     void malformedHardStateIsAViolation() {
         assertViolated(Bytes.of((byte) 0xff));
         assertViolated(stored(StoredPromise.newBuilder().setPromised(-1)));

@@ -15,12 +15,22 @@ import java.util.List;
 final class RaftCodec implements EngineFactory.Codec<Message> {
     @Override
     public Frame encode(Message message) {
+        Frame frequent = FrequentFrames.encode(message);
+        return frequent != null ? frequent : encodeAny(message);
+    }
+
+    static Frame encodeAny(Message message) {
         byte[] header = HeaderWriter.header(message).toByteArray();
         return HeaderedFrame.encode(header, message instanceof Message.Append append ? append.entries() : List.of());
     }
 
     @Override
     public Message decode(Bytes frame) throws MalformedFrameException {
+        Message frequent = FrequentFrames.decode(frame);
+        return frequent != null ? frequent : decodeAny(frame);
+    }
+
+    static Message decodeAny(Bytes frame) throws MalformedFrameException {
         HeaderedFrame parts = HeaderedFrame.decode(frame);
         try {
             return HeaderReader.message(Header.parseFrom(parts.header().toArray()), parts.payloads());

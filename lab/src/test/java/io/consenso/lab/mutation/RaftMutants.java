@@ -336,9 +336,9 @@ final class RaftMutants {
                 mutant(
                         "previous-term-lost-on-the-wire",
                         "A decoded message equals the encoded one.",
-                        "HeaderWriter",
-                        ".setPrevious(position(m.previous()))",
-                        ".setPrevious(position(m.previous()).toBuilder().clearTerm())"));
+                        "FrequentFrames",
+                        "LogPosition previous = append.previous();",
+                        "LogPosition previous = new LogPosition(append.previous().index(), 0);"));
     }
 
     private static List<Mutant> durability() {

@@ -1,0 +1,98 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.LogPosition;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Compares the short way of encoding and decoding with the generated code. */
+class FrequentFramesTest {
+    private static final long SEED = Long.getLong("consenso.seed", 1);
+
+    private final SplittableRandom random = new SplittableRandom(SEED);
+
+    @Test
+    void frequentMessagesHaveTheBytesOfTheGeneratedCode() {
+        for (int i = 0; i < 300; i++) {
+            for (Message message : frequentMessages()) {
+                Frame frame = RaftCodec.encodeAny(message);
+                assertThat(FrequentFrames.encode(message)).as("%s", message).isEqualTo(frame);
+                assertThat(FrequentFrames.decode(frame.toBytes())).isEqualTo(message);
+            }
+        }
+    }
+
+    @Test
+    void aChangedFrameIsDecodedAsByTheGeneratedCodeOrLeftToIt() throws MalformedFrameException {
+        int decoded = 0;
+        for (int i = 0; i < 20; i++) {
+            for (Message message : frequentMessages()) {
+                for (Bytes frame : changed(RaftCodec.encodeAny(message).toBytes().toArray())) {
+                    Message frequent = FrequentFrames.decode(frame);
+                    if (frequent != null) {
+                        assertThat(frequent).isEqualTo(RaftCodec.decodeAny(frame));
+                        decoded++;
+                    }
+                }
+            }
+        }
+        assertThat(decoded).isGreaterThan(1_000);
+    }
+
+    /** Returns copies that end early or late, or have another value in one byte of the header. */
+    private List<Bytes> changed(byte[] frame) {
+        List<Bytes> copies = new ArrayList<>();
+        copies.add(Bytes.of(Arrays.copyOf(frame, frame.length + 1)));
+        for (int at = 0; at <= frame[0]; at++) {
+            copies.add(Bytes.of(Arrays.copyOf(frame, at)));
+            int old = frame[at];
+            for (int value : new int[] {0, old + 1, old - 1, old + 8, old - 8, old ^ 0x80, random.nextInt()}) {
+                byte[] copy = frame.clone();
+                copy[at] = (byte) value;
+                copies.add(Bytes.wrap(copy));
+            }
+        }
+        return copies;
+    }
+
+    /** Returns numbers of all lengths, and often 0 and the highest one. */
+    private long number() {
+        return switch (random.nextInt(8)) {
+            case 0 -> 0;
+            case 1 -> Long.MAX_VALUE;
+            default -> random.nextLong() >>> random.nextInt(1, Long.SIZE);
+        };
+    }
+
+    private Entry entry(long index, long epoch) {
+        Entry.Kind[] kinds = Entry.Kind.values();
+        byte[] payload = new byte[random.nextBoolean() ? 0 : random.nextInt(300)];
+        random.nextBytes(payload);
+        return new Entry(index, epoch, kinds[random.nextInt(kinds.length)], Bytes.wrap(payload));
+    }
+
+    private List<Message> frequentMessages() {
+        long id = random.nextBoolean() ? number() : random.nextLong();
+        long term = Math.max(1, number());
+        Entry entry = entry(Math.max(1, number()), Math.max(1, Math.min(term, number())));
+        LogPosition previous = new LogPosition(entry.index() - 1, Math.min(entry.epoch(), number()));
+        return List.of(
+                new Message.Append(term, previous, number(), List.of(entry)),
+                new Message.AppendAccepted(number(), number()),
+                new Message.CommitNotice(number(), number()),
+                new Message.Heartbeat(number(), number(), number()),
+                new Message.HeartbeatReply(number(), number()),
+                new Message.ReadIndexRequest(number(), id),
+                new Message.ReadIndexReply(number(), id, number()));
+    }
+}
