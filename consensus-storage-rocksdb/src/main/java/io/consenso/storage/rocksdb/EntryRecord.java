@@ -19,19 +19,24 @@ final class EntryRecord {
 
     private EntryRecord() {}
 
-    /**
-     * Writes the header of the entry to the buffer.
-     *
-     * @param crcOfKey already contains the key
-     */
-    @SuppressWarnings("EnumOrdinal") // the order of the kinds is part of the stored format
-    static void putHeader(CRC32C crcOfKey, Entry entry, ByteBuffer target) {
-        int start = target.position();
-        target.putInt(0).putLong(entry.epoch()).put((byte) entry.kind().ordinal());
-        ByteBuffer covered = target.duplicate().flip().position(start + EPOCH);
-        crcOfKey.update(covered);
-        entry.payload().updateChecksum(crcOfKey);
-        target.putInt(start, (int) crcOfKey.getValue());
+    /** Encodes entries without allocating memory. Not thread-safe. */
+    static final class Writer {
+        private final CRC32C crc = new CRC32C();
+
+        /** What the checksum covers before the payload: the key, the epoch and the kind. */
+        private final ByteBuffer covered = ByteBuffer.allocate(Keys.LENGTH + HEADER - EPOCH);
+
+        /** Writes the record of an entry of the group with this number to the buffer. */
+        @SuppressWarnings("EnumOrdinal") // the order of the kinds is part of the stored format
+        void put(int number, Entry entry, ByteBuffer target) {
+            byte kind = (byte) entry.kind().ordinal();
+            Keys.put(covered.clear(), number, entry.index()).putLong(entry.epoch()).put(kind);
+            crc.reset();
+            crc.update(covered.flip());
+            entry.payload().updateChecksum(crc);
+            target.putInt((int) crc.getValue()).putLong(entry.epoch()).put(kind);
+            entry.payload().copyTo(target);
+        }
     }
 
     /** Decodes an entry. The entry keeps the array. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * The indexes and epochs of a log's entries, as runs of consecutive indexes with the same epoch. A log normally has few
  * runs, however long it is. Gaps and frequent changes of epoch add runs.
  *
- * <p>Immutable. Nearly every write extends the last run, which copies nothing else.
+ * <p>Immutable. To extend the last run copies nothing else.
  */
 final class EpochRuns {
     static final EpochRuns EMPTY = new EpochRuns(new long[0], 0, 0, 0, 0);
@@ -38,6 +38,16 @@ final class EpochRuns {
     /** Returns the highest index, or 0 if there are no entries. */
     long last() {
         return to;
+    }
+
+    /** Returns the epoch of the last entry, or 0 if there are no entries. */
+    long lastEpoch() {
+        return epoch;
+    }
+
+    /** Returns a copy whose last run ends at this index, which is not below {@link #last}. */
+    EpochRuns extendedTo(long index) {
+        return index <= to ? this : new EpochRuns(sealed, from, index, epoch, count + index - to);
     }
 
     /** Returns the epoch of the entry at this index, or 0 if there is none. */

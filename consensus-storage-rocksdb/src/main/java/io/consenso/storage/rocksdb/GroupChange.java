@@ -9,19 +9,14 @@ import io.consenso.spi.Log;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.zip.CRC32C;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A change to a group, as it is stored in a record of the journal.
- *
- * @param group the group's number
- * @param name the new name record of the group, or empty if it does not change, see {@link GroupNames}
- * @param batch the change to the log
- * @param runs where the entries are in the journal; empty before the change is written
- */
-record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs) {
+/** A change to a group, as it is stored in a record of the journal. Once encoded, it knows where its entries are. */
+final class GroupChange {
     private static final int HAS_HARD_STATE = 1;
     private static final int HAS_TRUNCATION = 2;
     private static final int HAS_FLOOR = 4;
@@ -32,52 +27,105 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
     /** A longer run would make it expensive to read one of its entries. */
     private static final int RUN_BYTES = 256 << 10;
 
-    static GroupChange ofLog(int group, Log.Batch batch) {
-        return new GroupChange(group, Bytes.EMPTY, batch, List.of());
+    private final int group;
+    private final Bytes name;
+    private final Log.Batch batch;
+    private @Nullable RocksLog log;
+    private @Nullable Segment segment;
+
+    /** The offset of the first entry in the segment. */
+    private long entriesAt;
+
+    /** The lengths of the {@link EntryRecord}s, if the entries were decoded without their payloads. */
+    private int @Nullable [] lengths;
+
+    /**
+     * @param group the group's number
+     * @param name the new name record of the group, or empty if it does not change, see {@link GroupNames}
+     * @param batch the change to the log
+     */
+    GroupChange(int group, Bytes name, Log.Batch batch) {
+        this.group = group;
+        this.name = name;
+        this.batch = batch;
+    }
+
+    static GroupChange ofLog(RocksLog log, Log.Batch batch) {
+        GroupChange change = new GroupChange(log.number(), Bytes.EMPTY, batch);
+        change.log = log;
+        return change;
     }
 
     static GroupChange ofName(int group, byte[] name) {
-        return new GroupChange(group, Bytes.wrap(name), Log.Batch.EMPTY, List.of());
+        return new GroupChange(group, Bytes.wrap(name), Log.Batch.EMPTY);
+    }
+
+    int group() {
+        return group;
+    }
+
+    Bytes name() {
+        return name;
+    }
+
+    Log.Batch batch() {
+        return batch;
+    }
+
+    /** Returns the log of the group, if the change was created from it. */
+    @Nullable
+    RocksLog log() {
+        return log;
     }
 
     /** Returns an upper bound of the encoded length, in bytes. */
     long bytesMax() {
-        long bytes =
-                FIXED_MAX + name.length() + batch.hardState().map(Bytes::length).orElse(0);
-        for (Entry entry : batch.entries()) {
-            bytes += JournalRun.PREFIX + EntryRecord.HEADER + entry.payload().length();
+        return FIXED_MAX + name.length() + batch.hardState().orElse(Bytes.EMPTY).length() + entryBytes();
+    }
+
+    private long entryBytes() {
+        long bytes = 0;
+        for (int i = 0; i < batch.entries().size(); i++) {
+            bytes += JournalRun.PREFIX + recordLength(i);
         }
         return bytes;
     }
 
+    private int recordLength(int entry) {
+        return lengths != null
+                ? lengths[entry]
+                : EntryRecord.HEADER + batch.entries().get(entry).payload().length();
+    }
+
     /**
-     * Adds the change to a record. Returns a copy with the places of the entries.
+     * Adds the change to a record.
      *
      * @param recordAt the offset in the segment at which the buffer will be written
      */
-    GroupChange encode(ByteBuffer record, Segment segment, long recordAt) {
+    void encode(ByteBuffer record, Segment target, long recordAt, EntryRecord.Writer entries) {
         int flags = (batch.hardState().isPresent() ? HAS_HARD_STATE : 0)
                 | (batch.truncateFrom().isPresent() ? HAS_TRUNCATION : 0)
                 | (batch.compactTo().isPresent() ? HAS_FLOOR : 0);
         record.putInt(group).put((byte) flags);
         put(record, name);
-        batch.hardState().ifPresent(state -> put(record, state));
-        batch.truncateFrom().ifPresent(record::putLong);
-        batch.compactTo().ifPresent(floor -> record.putLong(floor.index()).putLong(floor.epoch()));
-        record.putInt(batch.entries().size());
-        Runs places = new Runs(segment, recordAt);
-        CRC32C crc = new CRC32C();
-        for (Entry entry : batch.entries()) {
-            int start = record.position();
-            record.putLong(entry.index())
-                    .putInt(EntryRecord.HEADER + entry.payload().length());
-            crc.reset();
-            crc.update(Keys.of(group, entry.index()));
-            EntryRecord.putHeader(crc, entry, record);
-            entry.payload().copyTo(record);
-            places.add(entry.index(), start, record.position());
+        if (batch.hardState().isPresent()) {
+            put(record, batch.hardState().get());
         }
-        return new GroupChange(group, name, batch, places.all());
+        if (batch.truncateFrom().isPresent()) {
+            record.putLong(batch.truncateFrom().getAsLong());
+        }
+        if (batch.compactTo().isPresent()) {
+            LogPosition floor = batch.compactTo().get();
+            record.putLong(floor.index()).putLong(floor.epoch());
+        }
+        record.putInt(batch.entries().size());
+        segment = target;
+        entriesAt = recordAt + record.position();
+        for (int i = 0; i < batch.entries().size(); i++) {
+            Entry entry = batch.entries().get(i);
+            record.putLong(entry.index()).putInt(recordLength(i));
+            entries.put(group, entry, record);
+        }
     }
 
     private static void put(ByteBuffer record, Bytes bytes) {
@@ -88,14 +136,19 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
     /** Reads the next change of a record, without the payloads of its entries. Changes the position of the buffer. */
     static GroupChange decode(ByteBuffer record, Segment segment, long recordAt) throws DamagedRecordException {
         List<Entry> entries = new ArrayList<>();
-        Runs places = new Runs(segment, recordAt);
-        GroupChange change = read(record, (group, index, at, entry) -> {
+        IntStream.Builder lengths = IntStream.builder();
+        GroupChange rest = read(record, (group, index, at, entry) -> {
             entries.add(EntryRecord.decodeWithoutPayload("number " + group, group, index, entry));
-            places.add(index, at - JournalRun.PREFIX, at + entry.limit());
+            lengths.add(entry.limit());
         });
-        Log.Batch rest = change.batch;
-        Log.Batch batch = new Log.Batch(rest.hardState(), rest.truncateFrom(), entries, rest.compactTo());
-        return new GroupChange(change.group, change.name, batch, places.all());
+        Log.Batch batch =
+                new Log.Batch(rest.batch.hardState(), rest.batch.truncateFrom(), entries, rest.batch.compactTo());
+        GroupChange change = new GroupChange(rest.group, rest.name, batch);
+        change.segment = segment;
+        change.lengths = lengths.build().toArray();
+        // The entries are the end of a change.
+        change.entriesAt = recordAt + record.position() - change.entryBytes();
+        return change;
     }
 
     /** Receives the entries of a change. */
@@ -120,7 +173,7 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
             ByteBuffer entry = slice(record);
             visitor.visit(group, index, record.position() - entry.limit(), entry);
         }
-        return new GroupChange(group, name, new Log.Batch(hardState, truncateFrom, List.of(), floor), List.of());
+        return new GroupChange(group, name, new Log.Batch(hardState, truncateFrom, List.of(), floor));
     }
 
     private static Bytes take(ByteBuffer record) {
@@ -135,41 +188,35 @@ record GroupChange(int group, Bytes name, Log.Batch batch, List<JournalRun> runs
         return bytes;
     }
 
-    /** Joins consecutive entries. */
-    private static final class Runs {
-        private final Segment segment;
-        private final long recordAt;
-        private final List<JournalRun> complete = new ArrayList<>(1);
-        private long first;
-        private long last;
-        private int from;
-        private int to;
+    /** Receives the components of {@link JournalRun}s that skip no entry. */
+    interface RunVisitor {
+        void visit(long first, long last, Segment segment, long at, int bytes);
+    }
 
-        Runs(Segment segment, long recordAt) {
-            this.segment = segment;
-            this.recordAt = recordAt;
-        }
-
-        /** Adds an entry at these offsets of the record. */
-        void add(long index, int start, int end) {
-            if (to == 0 || index != last + 1 || end - from > RUN_BYTES) {
-                finish();
-                first = index;
-                from = start;
+    /** Passes the places of the entries to the visitor, with consecutive ones joined. Encode the change first. */
+    void forEachRun(RunVisitor visitor) {
+        List<Entry> entries = batch.entries();
+        long at = entriesAt;
+        int next = 0;
+        while (next < entries.size()) {
+            long first = entries.get(next).index();
+            long last = first;
+            int bytes = JournalRun.PREFIX + recordLength(next++);
+            while (next < entries.size()
+                    && entries.get(next).index() == last + 1
+                    && recordLength(next) <= RUN_BYTES - JournalRun.PREFIX - bytes) {
+                bytes += JournalRun.PREFIX + recordLength(next++);
+                last++;
             }
-            last = index;
-            to = end;
+            visitor.visit(first, last, Objects.requireNonNull(segment), at, bytes);
+            at += bytes;
         }
+    }
 
-        private void finish() {
-            if (to > 0) {
-                complete.add(new JournalRun(first, last, segment, recordAt + from, to - from, 0));
-            }
-        }
-
-        List<JournalRun> all() {
-            finish();
-            return complete;
-        }
+    /** Returns what {@link #forEachRun} visits. */
+    List<JournalRun> runs() {
+        List<JournalRun> runs = new ArrayList<>();
+        forEachRun((first, last, file, at, bytes) -> runs.add(new JournalRun(first, last, file, at, bytes, 0)));
+        return runs;
     }
 }

@@ -6,7 +6,6 @@ import io.consenso.spi.StorageFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +26,7 @@ final class Journal implements Closeable {
     private final long storageId;
     private final long incarnation;
     private final boolean fsync;
+    private final EntryRecord.Writer entries = new EntryRecord.Writer();
 
     /** The last record before the storage was opened. */
     private final @Nullable JournalRecord last;
@@ -66,8 +66,8 @@ final class Journal implements Closeable {
         return sequence;
     }
 
-    /** Writes the changes in one record. Returns them with the places of their entries. */
-    List<GroupChange> append(List<GroupChange> changes) throws IOException {
+    /** Writes the changes in one record. Afterwards they know the places of their entries. */
+    void append(List<GroupChange> changes) throws IOException {
         long bytesMax = 0;
         for (GroupChange change : changes) {
             bytesMax += change.bytesMax();
@@ -75,12 +75,10 @@ final class Journal implements Closeable {
         long number = sequence + 1;
         ByteBuffer record = buffer(bytesMax);
         Segment target = segment(record, !changes.isEmpty());
-        List<GroupChange> written = new ArrayList<>(changes.size());
         for (GroupChange change : changes) {
-            written.add(change.encode(record, target, position));
+            change.encode(record, target, position, entries);
         }
         write(number, record, target);
-        return written;
     }
 
     /**

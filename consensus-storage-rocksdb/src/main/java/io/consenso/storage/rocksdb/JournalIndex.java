@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the entries of a group that are in the journal. Thread-safe.
  *
  * <p>With many groups, most runs have a single entry, and the journal contains a million of them. So the runs are kept
- * in arrays, with 28 bytes each. They do not overlap, and are sorted by their first index.
+ * in arrays, with about 32 bytes each. They do not overlap, and are sorted by their first index. The arrays are small
+ * pages, so that growing copies no run.
  */
-final class JournalIndex {
+final class JournalIndex implements GroupChange.RunVisitor {
     private static final int FIRST = 0;
     private static final int OFFSET = 1;
 
@@ -25,12 +26,22 @@ final class JournalIndex {
     private static final int COUNT_BITS = Integer.numberOfTrailingZeros(JournalRun.ENTRIES_MAX);
     private static final long COUNT_MASK = JournalRun.ENTRIES_MAX - 1;
 
-    private static final long[] NO_FIELDS = {};
-    private static final Segment[] NO_SEGMENTS = {};
+    private static final int PAGE_RUNS = 16;
+    private static final Page[] NO_PAGES = {};
 
-    private long[] fields = NO_FIELDS;
-    private Segment[] segments = NO_SEGMENTS;
+    private Page[] pages = NO_PAGES;
+    private int pageCount;
     private int size;
+
+    private static final class Page {
+        private final long[] fields = new long[PAGE_RUNS * FIELDS];
+        private final Segment[] segments = new Segment[PAGE_RUNS];
+
+        /** @param likely the segment that most runs will have. To store it later costs the garbage collector more */
+        Page(Segment likely) {
+            Arrays.fill(segments, likely);
+        }
+    }
 
     /** Returns the run that contains this index, or null if the entry is not in the journal. */
     synchronized @Nullable JournalRun at(long index) {
@@ -42,7 +53,7 @@ final class JournalIndex {
     synchronized List<JournalRun> runsIn(Set<Segment> wanted) {
         List<JournalRun> runs = new ArrayList<>();
         for (int position = 0; position < size; position++) {
-            if (wanted.contains(segments[position])) {
+            if (wanted.contains(segment(position))) {
                 runs.add(get(position));
             }
         }
@@ -52,8 +63,8 @@ final class JournalIndex {
     /** Adds the segments that contain runs to the set. */
     synchronized void addSegmentsTo(Set<Segment> used) {
         for (int position = 0; position < size; position++) {
-            if (position == 0 || segments[position] != segments[position - 1]) {
-                used.add(segments[position]);
+            if (position == 0 || segment(position) != segment(position - 1)) {
+                used.add(segment(position));
             }
         }
     }
@@ -62,6 +73,17 @@ final class JournalIndex {
     synchronized void put(JournalRun run) {
         remove(run.first(), run.last());
         insert(countUpTo(run.first()), run);
+    }
+
+    /** Like {@link #put}. Allocates no run if the entries follow all others. */
+    @Override
+    public synchronized void visit(long first, long last, Segment segment, long at, int bytes) {
+        if (size > 0 && last(size - 1) >= first) {
+            put(new JournalRun(first, last, segment, at, bytes, 0));
+        } else {
+            makeRoom(segment);
+            set(size++, first, at, sizes(bytes, 0, last - first), segment);
+        }
     }
 
     /** Removes the entries between the two indexes, both inclusive. */
@@ -81,7 +103,7 @@ final class JournalIndex {
     synchronized void removeAll(Set<Segment> leaving) {
         int kept = 0;
         for (int position = 0; position < size; position++) {
-            if (!leaving.contains(segments[position])) {
+            if (!leaving.contains(segment(position))) {
                 move(position, kept++, 1);
             }
         }
@@ -115,55 +137,83 @@ final class JournalIndex {
     }
 
     private void insert(int position, JournalRun run) {
-        if (size == segments.length) {
-            resize(size + 1);
-        }
+        makeRoom(run.segment());
         move(position, position + 1, size - position);
         set(position, run);
         size++;
     }
 
+    /** Makes room for one more run. Changes no run if there is no memory. */
+    private void makeRoom(Segment likely) {
+        if (size == pageCount * PAGE_RUNS) {
+            Page added = new Page(likely);
+            if (pageCount == pages.length) {
+                pages = Arrays.copyOf(pages, 2 * pageCount + 1);
+            }
+            pages[pageCount++] = added;
+        }
+    }
+
     private void move(int from, int to, int count) {
-        System.arraycopy(fields, from * FIELDS, fields, to * FIELDS, count * FIELDS);
-        System.arraycopy(segments, from, segments, to, count);
+        for (int done = 0; done < count && from != to; done++) {
+            int offset = to < from ? done : count - 1 - done;
+            int source = from + offset;
+            set(to + offset, first(source), field(source, OFFSET), field(source, SIZES), segment(source));
+        }
     }
 
     private void shorten(int newSize) {
         size = newSize;
-        if (size < segments.length / 2) {
-            resize(size);
+        int needed = (size + PAGE_RUNS - 1) / PAGE_RUNS;
+        int before = pageCount;
+        pageCount = needed;
+        Arrays.fill(pages, needed, before, null);
+        if (needed < pages.length / 4) {
+            pages = Arrays.copyOf(pages, needed);
         }
     }
 
-    /** Changes nothing if there is no memory. */
-    private void resize(int needed) {
-        int capacity = needed + needed / 4;
-        long[] newFields = Arrays.copyOf(fields, capacity * FIELDS);
-        segments = Arrays.copyOf(segments, capacity);
-        fields = newFields;
+    private long field(int position, int field) {
+        return pages[position / PAGE_RUNS].fields[position % PAGE_RUNS * FIELDS + field];
+    }
+
+    private Segment segment(int position) {
+        return pages[position / PAGE_RUNS].segments[position % PAGE_RUNS];
     }
 
     private long first(int position) {
-        return fields[position * FIELDS + FIRST];
+        return field(position, FIRST);
     }
 
     private long last(int position) {
-        return first(position) + (fields[position * FIELDS + SIZES] & COUNT_MASK);
+        return first(position) + (field(position, SIZES) & COUNT_MASK);
     }
 
     private JournalRun get(int position) {
-        long at = fields[position * FIELDS + OFFSET];
-        long sizes = fields[position * FIELDS + SIZES];
+        long sizes = field(position, SIZES);
         int bytes = (int) (sizes >>> Integer.SIZE);
         long skipped = (sizes >>> COUNT_BITS) & COUNT_MASK;
-        return new JournalRun(first(position), last(position), segments[position], at, bytes, skipped);
+        return new JournalRun(
+                first(position), last(position), segment(position), field(position, OFFSET), bytes, skipped);
+    }
+
+    private static long sizes(int bytes, long skipped, long afterFirst) {
+        return ((long) bytes << Integer.SIZE) | (skipped << COUNT_BITS) | afterFirst;
     }
 
     private void set(int position, JournalRun run) {
-        fields[position * FIELDS + FIRST] = run.first();
-        fields[position * FIELDS + OFFSET] = run.at();
-        fields[position * FIELDS + SIZES] =
-                ((long) run.bytes() << Integer.SIZE) | (run.skipped() << COUNT_BITS) | (run.last() - run.first());
-        segments[position] = run.segment();
+        long sizes = sizes(run.bytes(), run.skipped(), run.last() - run.first());
+        set(position, run.first(), run.at(), sizes, run.segment());
+    }
+
+    private void set(int position, long first, long at, long sizes, Segment segment) {
+        Page page = pages[position / PAGE_RUNS];
+        int slot = position % PAGE_RUNS;
+        page.fields[slot * FIELDS + FIRST] = first;
+        page.fields[slot * FIELDS + OFFSET] = at;
+        page.fields[slot * FIELDS + SIZES] = sizes;
+        if (page.segments[slot] != segment) {
+            page.segments[slot] = segment;
+        }
     }
 }

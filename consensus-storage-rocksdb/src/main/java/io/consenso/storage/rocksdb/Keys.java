@@ -18,7 +18,11 @@ final class Keys {
     private Keys() {}
 
     static byte[] of(int group, long index) {
-        return ByteBuffer.allocate(LENGTH).putInt(group).putLong(index).array();
+        return put(ByteBuffer.allocate(LENGTH), group, index).array();
+    }
+
+    static ByteBuffer put(ByteBuffer target, int group, long index) {
+        return target.putInt(group).putLong(index);
     }
 
     static int group(byte[] key) {

@@ -9,7 +9,7 @@ import io.consenso.spi.Log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a group's log that is kept in memory: everything except the payloads. Immutable. Each write replaces it.
+ * The part of a group's log that is kept in memory: everything except the payloads. Immutable.
  *
  * @param hardState the hard state of the engine, or null if none was written yet
  * @param floor the position up to which the log is compacted

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logs of all groups, as RocksDB and the journal together contain them. {@link #apply} runs for each record, when it
@@ -52,18 +53,23 @@ final class LogTable {
                 changedNames.put(change.group(), change.name());
                 setName(change.group(), change.name().toArray());
             }
-            RocksLog log = logs.get(change.group());
+            RocksLog log = logOf(change);
             if (log != null) {
                 log.stage(change);
             }
         }
         for (GroupChange change : changes) {
-            RocksLog log = logs.get(change.group());
+            RocksLog log = logOf(change);
             if (log != null) {
                 log.publish();
             }
         }
         sequence = recordSequence;
+    }
+
+    private @Nullable RocksLog logOf(GroupChange change) {
+        RocksLog known = change.log();
+        return known != null ? known : logs.get(change.group());
     }
 
     /** Returns the logs of all groups that were not removed. Call this with the monitor held. */

@@ -29,8 +29,7 @@ final class RocksLog implements Log {
     private final Object changing;
     private final JournalIndex journal = new JournalIndex();
     private final StoredEntries stored = new StoredEntries();
-    private LogState staged = LogState.EMPTY;
-    private volatile LogState state = LogState.EMPTY;
+    private final CurrentState state = new CurrentState();
 
     /** No entry above this index changes the members. */
     private volatile long lastMembership;
@@ -61,8 +60,8 @@ final class RocksLog implements Log {
     /** Sets what RocksDB contains. */
     void load(GroupRecord record, EpochRuns entries) {
         stored.load(record, entries);
-        staged = new LogState(record.hardState(), record.floor(), entries);
-        state = staged;
+        state.stage(new LogState(record.hardState(), record.floor(), entries));
+        state.publish();
     }
 
     /** Notes the kind of an entry that was checked or written. */
@@ -80,7 +79,7 @@ final class RocksLog implements Log {
     /** Notes that this entry cannot be read, unless it was deleted meanwhile. */
     void noteDamage(long index) {
         synchronized (changing) {
-            if (state.runs().epochAt(index) != 0) {
+            if (state.get().runs().epochAt(index) != 0) {
                 damaged = DamagedEntries.with(damaged, index);
             }
         }
@@ -100,26 +99,31 @@ final class RocksLog implements Log {
 
     /** Applies a change that is on disk. Readers see it after {@link #publish}. */
     void stage(GroupChange change) {
-        LogState after = staged.with(change.batch());
-        change.batch().truncateFrom().ifPresent(from -> {
+        Log.Batch batch = change.batch();
+        boolean isAppend = state.stage(batch);
+        if (batch.truncateFrom().isPresent()) {
+            long from = batch.truncateFrom().getAsLong();
             journal.remove(from, Long.MAX_VALUE);
             stored.truncate(from);
             forgetDamage(from, Long.MAX_VALUE);
-        });
-        change.batch().entries().forEach(this::note);
-        change.runs().forEach(journal::put);
-        journal.remove(0, after.floor().index());
-        forgetDamage(0, after.floor().index());
-        staged = after;
+        }
+        for (int i = 0; i < batch.entries().size(); i++) {
+            note(batch.entries().get(i));
+        }
+        change.forEachRun(journal);
+        if (!isAppend) {
+            journal.remove(0, state.stagedFloor());
+        }
+        forgetDamage(0, state.stagedFloor());
     }
 
     void publish() {
-        state = staged;
+        state.publish();
     }
 
     /** Returns what a checkpoint must write to RocksDB, if anything, so that it can release these segments. */
     Optional<LogMove> move(Set<Segment> segments, boolean isForced) {
-        return stored.move(this, state, journal.runsIn(segments), isForced);
+        return stored.move(this, state.get(), journal.runsIn(segments), isForced);
     }
 
     /** Reports that the checkpoint is on disk. */
@@ -149,7 +153,7 @@ final class RocksLog implements Log {
 
     @Override
     public OptionalLong epochAt(long index) {
-        LogState now = state;
+        LogState now = state.get();
         if (index == now.floor().index()) {
             return OptionalLong.of(now.floor().epoch());
         }
@@ -165,12 +169,12 @@ final class RocksLog implements Log {
     public List<Entry> entries(long from, long toExclusive, long bytesMax) {
         try (Database.Shared open = database.enter()) {
             try {
-                return new Reading(state, toExclusive, bytesMax).from(from);
+                return new Reading(state.get(), toExclusive, bytesMax).from(from);
             } catch (IOException e) {
                 // The log may have changed meanwhile. So read again while it cannot change. If an entry is still not
                 // as expected, it is damaged.
                 synchronized (changing) {
-                    return readAgain(new Reading(state, toExclusive, bytesMax), from);
+                    return readAgain(new Reading(state.get(), toExclusive, bytesMax), from);
                 }
             }
         } catch (IOException e) {

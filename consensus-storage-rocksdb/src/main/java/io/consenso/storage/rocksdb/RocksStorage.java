@@ -327,7 +327,7 @@ public final class RocksStorage implements Storage {
 
     private Group create(String name, byte[] encoded, Log.Batch first) throws IOException {
         int number = table.nextNumber();
-        commit(List.of(new GroupChange(number, Bytes.wrap(encoded), first, List.of())));
+        commit(List.of(new GroupChange(number, Bytes.wrap(encoded), first)));
         Group group = newGroup(table.log(number));
         groups.put(name, group);
         return group;
@@ -405,24 +405,25 @@ public final class RocksStorage implements Storage {
             refuseUnlessUsable();
             boolean isDurable = false;
             List<GroupChange> changes = new ArrayList<>(batches.size());
-            List<RocksLog> logs = new ArrayList<>(batches.size());
             Map<RocksLog, Long> floors = new HashMap<>();
-            for (GroupBatch batch : batches) {
-                RocksLog log = group(batch.group()).log();
-                if (!batch.batch().isEmpty()) {
+            for (GroupBatch each : batches) {
+                RocksLog log = group(each.group()).log();
+                Log.Batch batch = each.batch();
+                if (!batch.isEmpty()) {
                     long floor = Math.max(log.floor().index(), floors.getOrDefault(log, 0L));
-                    requireAscending(log, floor, batch.batch().entries());
-                    batch.batch().compactTo().ifPresent(to -> floors.merge(log, to.index(), Math::max));
-                    isDurable |= batch.batch().mustBeDurable();
-                    changes.add(GroupChange.ofLog(log.number(), batch.batch()));
-                    logs.add(log);
+                    requireAscending(log, floor, batch.entries());
+                    if (batch.compactTo().isPresent()) {
+                        floors.merge(log, batch.compactTo().get().index(), Math::max);
+                    }
+                    isDurable |= batch.mustBeDurable();
+                    changes.add(GroupChange.ofLog(log, batch));
                 }
             }
             if (isDurable) {
                 commit(changes);
             } else if (!changes.isEmpty()) {
                 table.apply(journal.sequence(), changes);
-                compacted.addAll(logs);
+                compacted.addAll(floors.keySet());
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -436,7 +437,8 @@ public final class RocksStorage implements Storage {
 
     private static void requireAscending(RocksLog log, long floor, List<Entry> entries) {
         long previous = floor;
-        for (Entry entry : entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
             if (entry.index() <= previous) {
                 throw new IllegalArgumentException("group '" + log.group() + "': entry " + entry.index()
                         + " must be above " + previous + ", the floor or the previous entry");
@@ -451,13 +453,13 @@ public final class RocksStorage implements Storage {
             List<GroupChange> all = new ArrayList<>(changes.size() + compacted.size());
             for (RocksLog log : compacted) {
                 all.add(GroupChange.ofLog(
-                        log.number(),
+                        log,
                         new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(log.floor()))));
             }
             all.addAll(changes);
-            List<GroupChange> written = journal.append(all);
+            journal.append(all);
             mark.put(journal.sequence());
-            table.apply(journal.sequence(), written);
+            table.apply(journal.sequence(), all);
             compacted.clear();
         } catch (StorageFullException e) {
             throw e;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.spi.Entry;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 final class EntryRecordTest {
@@ -16,10 +15,7 @@ final class EntryRecordTest {
     private byte[] encode() {
         ByteBuffer buffer =
                 ByteBuffer.allocate(EntryRecord.HEADER + entry.payload().length());
-        CRC32C crc = new CRC32C();
-        crc.update(Keys.of(2, 17));
-        EntryRecord.putHeader(crc, entry, buffer);
-        entry.payload().copyTo(buffer);
+        new EntryRecord.Writer().put(2, entry, buffer);
         return buffer.array();
     }
 

@@ -17,20 +17,20 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 final class JournalIndexTest {
-    private static final int INDEXES = 60;
+    private static final int INDEXES = 150;
     private static final List<Segment> SEGMENTS =
             Stream.of("a", "b", "c").map(name -> new Segment(Path.of(name), 0)).toList();
 
     private final JournalIndex index = new JournalIndex();
 
-    @RepeatedTest(30)
+    @RepeatedTest(12)
     void agreesWithAMapOfSingleEntries(RepetitionInfo repetition) {
         Random random = new Random(repetition.getCurrentRepetition());
         TreeMap<Long, JournalRun> model = new TreeMap<>();
         for (int step = 0; step < 300; step++) {
             long first = 1L + random.nextInt(INDEXES);
             Segment segment = SEGMENTS.get(random.nextInt(SEGMENTS.size()));
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(16 * (1 + repetition.getCurrentRepetition() % 4))) {
                 case 0 -> {
                     index.remove(first, Long.MAX_VALUE);
                     model.tailMap(first).clear();
@@ -45,7 +45,7 @@ final class JournalIndexTest {
                 }
                 default -> {
                     JournalRun run = new JournalRun(first, first + random.nextInt(8), segment, step, 100 + step, 0);
-                    index.put(run);
+                    index.visit(run.first(), run.last(), segment, run.at(), run.bytes());
                     addEntries(run, model);
                 }
             }

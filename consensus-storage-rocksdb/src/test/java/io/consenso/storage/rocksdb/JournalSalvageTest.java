@@ -126,8 +126,8 @@ final class JournalSalvageTest {
             List<Entry> entries = Writes.entries(5, 7, group);
             Log.Batch batch = new Log.Batch(
                     Optional.of(Bytes.ofUtf8("vote")), OptionalLong.of(5), entries, Optional.of(new LogPosition(2, 1)));
-            GroupChange written =
-                    new GroupChange(group, Bytes.ofUtf8("g" + group), batch, List.of()).encode(buffer, segment, 0);
+            GroupChange written = new GroupChange(group, Bytes.ofUtf8("g" + group), batch);
+            written.encode(buffer, segment, 0, new EntryRecord.Writer());
             int end = (int) written.runs().get(0).at();
             for (Entry entry : entries) {
                 int start = end + JournalRun.PREFIX;

@@ -146,8 +146,9 @@ class RecordProperties {
                 List.of(new Entry(3, 1, Entry.Kind.COMMANDS, VALUE), new Entry(4, 2, Entry.Kind.COMMANDS, VALUE)),
                 Optional.of(new LogPosition(1, 1)));
         ByteBuffer content = ByteBuffer.allocate(Journal.BLOCK);
-        GroupChange.ofName(1, GroupNames.encode("g")).encode(content, new Segment(file, 0), 0);
-        GroupChange.ofLog(1, batch).encode(content, new Segment(file, 0), 0);
+        EntryRecord.Writer entries = new EntryRecord.Writer();
+        GroupChange.ofName(1, GroupNames.encode("g")).encode(content, new Segment(file, 0), 0, entries);
+        new GroupChange(1, Bytes.EMPTY, batch).encode(content, new Segment(file, 0), 0, entries);
         return Arrays.copyOf(content.array(), content.position());
     }
 
