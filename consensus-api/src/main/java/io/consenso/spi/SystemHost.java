@@ -86,17 +86,22 @@ final class SystemHost implements Host {
     }
 
     /** Returns whether the thread is in {@link System#exit}. It never returns, and waits for all shutdown hooks. */
-    private static boolean isExiting(@Nullable Thread thread) {
-        return thread != null
-                && Arrays.stream(thread.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
-                                && frame.getMethodName().equals("exit"));
+    private static boolean isExiting(long threadId) {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread -> thread.getKey().getId() == threadId)
+                .flatMap(thread -> Arrays.stream(thread.getValue()))
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
     }
 
     /**
-     * A lane without its own thread. An idle light lane runs a task at once on the thread that submits it. Another idle
-     * lane borrows that thread if it is a {@link LendingThread}. The thread also runs tasks that others submit in the
+     * A lane without its own thread. An idle light lane runs a task on the thread that submits it: at once, or at the
+     * end of the pass of a {@link LendingThread}. Another idle lane borrows that thread if it is a {@link LendingThread}.
+     * The thread also runs tasks that others submit in the
      * meantime, up to a limit. All other tasks run in the pool.
+     *
+     * <p>A repeated task stores no reference in its lane. With thousands of lanes, the collector's work for such stores
+     * would cost more than the tasks.
      */
     private final class SharedLane implements Lane {
         private static final int LIGHT_TASKS_MAX = 16;
@@ -108,9 +113,21 @@ final class SystemHost implements Host {
         /** Created in advance: if an allocation failed after the lane has become busy, it would never run again. */
         private final Runnable toPool = this::submit;
 
+        private final Runnable inPool = () -> run(Integer.MAX_VALUE);
+        private final Runnable borrowed = this::runBorrowed;
+
         // Guarded by this.
         private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(2);
-        private @Nullable Thread runner;
+        private int count;
+
+        /** The task before those that wait, if {@code hasFirst}. Otherwise the last repeated task, or null. */
+        private @Nullable Runnable first;
+
+        private boolean hasFirst;
+
+        /** The id of the thread that runs a task, or 0. */
+        private long runner;
+
         private final Set<Timer> timers = new HashSet<>(2);
         private boolean closed;
         private boolean hasEnded;
@@ -134,9 +151,12 @@ final class SystemHost implements Host {
             if (!add(task)) {
                 return;
             }
+            if (borrow()) {
+                return;
+            }
             if (isLight) {
                 runOnCaller();
-            } else if (!borrow()) {
+            } else {
                 continueInPool();
             }
         }
@@ -161,12 +181,21 @@ final class SystemHost implements Host {
         }
 
         /** Adds a task. Returns whether the lane was idle, so that the caller must find a thread for it. */
+        @SuppressWarnings("ReferenceEquality") // saves the store
         private synchronized boolean add(Runnable task) {
             if (closed) {
                 return false;
             }
             use();
-            waiting.add(task);
+            if (busy) {
+                waiting.add(task);
+                count++;
+            } else {
+                hasFirst = true;
+                if (first != task) {
+                    first = task;
+                }
+            }
             boolean wasIdle = !busy;
             busy = true;
             return wasIdle;
@@ -224,7 +253,7 @@ final class SystemHost implements Host {
         private void awaitIdle(long nanosMax) {
             long start = System.nanoTime();
             boolean isInterrupted = false;
-            while (busy && runner != Thread.currentThread()) {
+            while (busy && runner != Thread.currentThread().getId()) {
                 long waited = System.nanoTime() - start;
                 if (waited >= nanosMax || (waited >= EXIT_CHECK_NANOS && isExiting(runner))) {
                     break;
@@ -244,6 +273,7 @@ final class SystemHost implements Host {
         private void endIfIdle() {
             if (!busy && !hasEnded && threads != null) {
                 hasEnded = true;
+                first = null;
                 release(threads);
             }
         }
@@ -252,9 +282,9 @@ final class SystemHost implements Host {
             try {
                 isBorrowed = !closed
                         && Thread.currentThread() instanceof LendingThread lender
-                        && lender.lend(this::runBorrowed);
+                        && (isLight ? lender.afterPass(borrowed) : lender.lend(borrowed));
             } catch (OutOfMemoryError e) {
-                // The pool runs the task.
+                // Another thread runs the task.
             }
             return isBorrowed;
         }
@@ -266,7 +296,7 @@ final class SystemHost implements Host {
                     return;
                 }
                 isBorrowed = false;
-                tasksMax = waiting.size() + LATER_TASKS_MAX;
+                tasksMax = isLight ? LIGHT_TASKS_MAX : 1 + count + LATER_TASKS_MAX;
             }
             run(tasksMax);
         }
@@ -276,7 +306,7 @@ final class SystemHost implements Host {
         }
 
         private void submit() {
-            threads().execute(() -> run(Integer.MAX_VALUE));
+            threads().execute(inPool);
         }
 
         private void run(int tasksMax) {
@@ -288,16 +318,26 @@ final class SystemHost implements Host {
                 runOne(name, task);
             }
             synchronized (this) {
-                runner = null;
+                runner = 0;
             }
             continueInPool();
         }
 
         /** Returns the next task. If there is none, the lane is idle from now on. */
         private synchronized @Nullable Runnable next() {
-            Runnable task = waiting.poll();
+            Runnable task = null;
+            if (hasFirst) {
+                hasFirst = false;
+                task = first;
+                if (!(task instanceof RepeatedTask)) {
+                    first = null;
+                }
+            } else if (count > 0) {
+                count--;
+                task = waiting.poll();
+            }
             busy = task != null;
-            runner = busy ? Thread.currentThread() : null;
+            runner = busy ? Thread.currentThread().getId() : 0;
             if (closed) {
                 notifyAll();
                 endIfIdle();

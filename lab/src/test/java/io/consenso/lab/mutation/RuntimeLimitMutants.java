@@ -91,8 +91,8 @@ final class RuntimeLimitMutants {
                 mutant(
                         "leader-with-a-hanging-disk-stays",
                         "A leader whose disk hangs hands over after an election timeout.",
-                        "Operations",
-                        "lag.report(current.get(), nowNanos);",
+                        "ReplicaLoop",
+                        "lag.report(current.get(), now);",
                         "",
                         "ReplicaDiskTest#aLeaderWhoseDiskHangsHandsOverAfterAnElectionTimeoutHoweverFewBytesWait"),
                 mutant(

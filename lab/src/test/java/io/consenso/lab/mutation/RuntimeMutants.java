@@ -58,7 +58,7 @@ final class RuntimeMutants {
                         "A message that depends on a write is sent after it.",
                         "ReadyExecutor",
                         "sendNow(ready.sendNow(), nowNanos);",
-                        "sendNow(ready.sendNow(), nowNanos); frames.send(prepare(ready.sendAfterPersist(), 0));"),
+                        "sendNow(ready.sendNow(), nowNanos); ready.sendAfterPersist().forEach(message -> frames.send(prepare(message, 0)));"),
                 mutant(
                         "promises-overtake-a-write-in-flight",
                         "A message without a write of its own waits for the writes in progress.",
@@ -69,8 +69,8 @@ final class RuntimeMutants {
                         "write-reported-when-handed-over",
                         "A write is reported to the engine only when it is on disk.",
                         "ReadyExecutor",
-                        "writeFailed, () -> { frames.send(promises); parts.lane().submit(() -> persisted(ready.batch(), count, engineWrote)); });",
-                        "writeFailed, () -> frames.send(promises)); parts.lane().submit(() -> persisted(ready.batch(), count, engineWrote));"),
+                        "writeFailed, () -> { frames.send(promises); lane.submitRoutine(() -> persisted(batch, count, engineWrote)); });",
+                        "writeFailed, () -> frames.send(promises)); lane.submitRoutine(() -> persisted(batch, count, engineWrote));"),
                 mutant(
                         "log-lane-reports-before-it-writes",
                         "The log lane reports a write only after the sync.",

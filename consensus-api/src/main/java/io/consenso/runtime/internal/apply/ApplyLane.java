@@ -123,6 +123,11 @@ public final class ApplyLane {
         return applied;
     }
 
+    /** Returns the index of {@link #applied}. Any thread. */
+    public long appliedIndex() {
+        return applied.index();
+    }
+
     public ReplicationStyle replication() {
         return replication;
     }

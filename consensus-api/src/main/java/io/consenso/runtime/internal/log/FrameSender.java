@@ -4,18 +4,20 @@ package io.consenso.runtime.internal.log;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.engine.EngineFactory;
+import io.consenso.Version;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
-import java.util.ArrayList;
+import io.consenso.spi.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends frames to the other members. Each frame contains the storage ids of this replica and of the receiver. If the
@@ -24,33 +26,62 @@ import java.util.stream.Stream;
 public final class FrameSender {
     private final ReplicaContext context;
     private final StoredState stored;
+    private final PeerStorages peers;
+    private final Transport transport;
+    private final AddressBook addresses;
+    private final Version version;
+
+    /** The receivers of the engine since the storages last changed. Loop lane only. */
+    private @Nullable Route routes;
+
+    private int routesRevision;
+
+    private record Route(PeerId to, long addressee, WriteCounts.@Nullable Seen seen, @Nullable Route next) {}
 
     /** A frame whose receiver is determined but whose content is not encoded yet. */
-    public record Prepared(PeerId to, Bytes prefix, Supplier<Frame> content) {}
+    public record Prepared<T>(PeerId to, Bytes prefix, T message, Function<T, Frame> encoding) {
+        private Frame content() {
+            return encoding.apply(message);
+        }
+    }
 
     public FrameSender(ReplicaContext context, StoredState stored) {
         this.context = context;
         this.stored = stored;
+        peers = stored.peers();
+        transport = context.transport();
+        addresses = context.node().addresses();
+        version = context.version();
     }
 
     /**
-     * Prepares messages of the engine for sending. Loop lane.
+     * Prepares a message of the engine for sending. Loop lane.
      *
-     * @param writeCount the write count that is durable when they are sent
+     * @param writeCount the write count that is durable when it is sent
+     * @param last see {@link Envelope#lastByte}
      */
-    public <M> List<Prepared> prepare(
-            List<Ready.Send<M>> messages, EngineFactory.Codec<M> codec, long writeCount, byte space, int slowdown) {
-        List<Prepared> prepared = new ArrayList<>(messages.size());
-        for (Ready.Send<M> send : messages) {
-            M message = send.message();
-            long addressee = stored.peers().engineAddressOf(send.to());
-            Envelope.Disks disks =
-                    new Envelope.Disks(writeCount, stored.counts().seen(send.to(), addressee), space);
-            Bytes prefix = Envelope.prefix(
-                    Envelope.Kind.ENGINE, stored.storageId(), addressee, context.version(), disks, slowdown);
-            prepared.add(new Prepared(send.to(), prefix, () -> codec.encode(message)));
+    public <M> Prepared<M> prepare(Ready.Send<M> send, Function<M, Frame> encoding, long writeCount, byte last) {
+        Route route = route(send.to());
+        long seen = route.seen == null ? 0 : route.seen.count(route.addressee);
+        Bytes prefix = Envelope.prefix(Envelope.Kind.ENGINE, stored.storageId(), route.addressee, version, writeCount, seen, last);
+        return new Prepared<>(send.to(), prefix, send.message(), encoding);
+    }
+
+    private Route route(PeerId to) {
+        if (routesRevision != peers.revision()) {
+            routesRevision = peers.revision();
+            routes = null;
         }
-        return prepared;
+        for (Route route = routes; route != null; route = route.next) {
+            if (route.to.equals(to)) {
+                return route;
+            }
+        }
+        Route route = new Route(to, peers.engineAddressOf(to), stored.counts().of(to), routes);
+        if (route.seen != null) {
+            routes = route;
+        }
+        return route;
     }
 
     /**
@@ -76,20 +107,20 @@ public final class FrameSender {
     }
 
     /** Loop lane. */
-    public Prepared prepare(PeerId to, Envelope.Kind kind, Supplier<Frame> content) {
-        return new Prepared(to, prefix(kind, stored.peers().addressOf(to)), content);
+    public Prepared<Frame> prepare(PeerId to, Envelope.Kind kind, Frame content) {
+        return new Prepared(to, prefix(kind, stored.peers().addressOf(to)), content, Function.identity());
     }
 
     /** Any lane. */
-    public void send(List<Prepared> frames) {
-        for (Prepared frame : frames) {
-            send(frame);
+    public void send(List<Prepared<?>> frames) {
+        for (int i = 0; i < frames.size(); i++) {
+            send(frames.get(i));
         }
     }
 
     /** Any lane. */
-    public void send(Prepared frame) {
-        send(frame.to(), frame.prefix(), frame.content().get());
+    public void send(Prepared<?> frame) {
+        send(frame.to(), frame.prefix(), frame.content());
     }
 
     /** Sends a frame to the peer with its known storage id. Loop lane. */
@@ -108,11 +139,11 @@ public final class FrameSender {
     }
 
     private Bytes prefix(Envelope.Kind kind, long addressee) {
-        return Envelope.prefix(kind, stored.storageId(), addressee, context.version());
+        return Envelope.prefix(kind, stored.storageId(), addressee, version);
     }
 
     private void send(PeerId to, Bytes prefix, Frame content) {
-        context.node().addresses().sending(to, context.host());
-        context.transport().send(context.group(), to, Envelope.frame(prefix, content));
+        addresses.sending(to, context.host());
+        transport.send(context.group(), to, Envelope.frame(prefix, content));
     }
 }

@@ -44,9 +44,6 @@ public final class LogMemory {
      * @param requested entries that this replica has asked for; the engine limits them
      */
     public boolean tryReserve(List<Entry> entries, List<Entry> requested) {
-        if (entries.isEmpty() && requested.isEmpty()) {
-            return true;
-        }
         long size = Entry.sizeOf(entries);
         long bytes = size + Entry.sizeOf(requested) + (long) (entries.size() + requested.size()) * LogTail.ENTRY_COST_BYTES;
         if ((size > 0 && tail.isFullWith(receivedBytes)) || !unsynced.tryAcquire(bytes)) {

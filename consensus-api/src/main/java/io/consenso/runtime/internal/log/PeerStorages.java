@@ -35,6 +35,7 @@ public final class PeerStorages {
     private boolean mayLead;
 
     private boolean changed;
+    private int revision;
 
     PeerStorages(List<PeerStorage> stored) throws IOException {
         for (PeerStorage peer : stored) {
@@ -54,6 +55,7 @@ public final class PeerStorages {
         removed.keySet().removeAll(members.members().keySet());
         membership = Optional.of(members);
         isListed = containSelf;
+        revision++;
     }
 
     /** Returns whether {@link #follow(Membership, boolean)} was called. */
@@ -63,13 +65,16 @@ public final class PeerStorages {
 
     /** Sets the role in the protocol. A removed replica may still campaign or lead. */
     public void follow(Role role) {
+        boolean before = mayLead;
         mayLead = role != Role.LEARNER && role != Role.WITNESS;
+        revision += mayLead == before ? 0 : 1;
     }
 
     /** Records that the log must add this replica before it counts. */
     void awaitAddition() {
         isListed = false;
         mayLead = false;
+        revision++;
     }
 
     /** Returns the known storage id of the peer. */
@@ -118,6 +123,7 @@ public final class PeerStorages {
     /** Forgets the storage of a process that is not a member, because it may have a new one. */
     public void forget(PeerId peer) {
         met.remove(peer);
+        revision++;
     }
 
     /** Returns the known storage id of the peer, or {@link Envelope#ANY_STORAGE} if there is none. */
@@ -141,6 +147,7 @@ public final class PeerStorages {
     public void learn(PeerId peer, long storageId) {
         if (!isListed(peer)) {
             met.put(peer, storageId);
+            revision++;
         } else if (storageOf(peer).isEmpty()) {
             put(PeerStorage.newBuilder().setPeer(peer.value()).setStorageId(storageId));
         }
@@ -151,7 +158,8 @@ public final class PeerStorages {
      * storage, and may even lead, before this log says so. Then that storage must receive the answers.
      */
     public void heardRemoved(PeerId peer, long storageId) {
-        removed.replace(peer, storageId);
+        Long before = removed.replace(peer, storageId);
+        revision += before == null || before == storageId ? 0 : 1;
     }
 
     /**
@@ -172,6 +180,7 @@ public final class PeerStorages {
     private void put(PeerStorage.Builder peer) {
         peers.put(PeerId.of(peer.getPeer()), peer.build());
         changed = true;
+        revision++;
     }
 
     private static PeerId peerOf(PeerStorage stored) throws IOException {
@@ -187,10 +196,16 @@ public final class PeerStorages {
         return peers.keySet();
     }
 
+    /** Returns a number that changes whenever an answer of this class may change. */
+    public int revision() {
+        return revision;
+    }
+
     /** Forgets the stored ids. */
     void clear() {
         peers.clear();
         changed = true;
+        revision++;
     }
 
     /** Returns whether the ids have changed since the last call of {@link #writeTo}. */

@@ -10,6 +10,7 @@ import io.consenso.spi.Log;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that a storage was replaced by an older copy of itself. The write count of a storage grows with its log and
@@ -26,7 +27,27 @@ public final class WriteCounts {
     private long offset;
     private long storedAtIndex;
 
-    private record Seen(long storageId, long count) {}
+    /** The highest count that a peer has reported. It stays valid until the members change. */
+    public static final class Seen {
+        private long storageId;
+        private long count;
+
+        private Seen(long storageId, long count) {
+            this.storageId = storageId;
+            this.count = count;
+        }
+
+        public void heard(long storage, long reported) {
+            if (reported > count(storage)) {
+                storageId = storage;
+                count = reported;
+            }
+        }
+
+        long count(long storage) {
+            return storageId == storage ? count : 0;
+        }
+    }
 
     WriteCounts(RuntimeState state) {
         offset = state.getWriteOffset();
@@ -43,7 +64,7 @@ public final class WriteCounts {
         long truncated = Math.max(0, lastIndex + 1 - change.truncateFrom().orElse(Long.MAX_VALUE));
         offset += truncated;
         // A compaction alone is not synced.
-        boolean skips = change.compactTo().filter(to -> to.index() > lastIndex).isPresent();
+        boolean skips = change.compactTo().isPresent() && change.compactTo().get().index() > lastIndex;
         boolean isDue = !change.entries().isEmpty() && lastIndex - storedAtIndex >= STORED_EVERY;
         if (isDue) {
             storedAtIndex = lastIndex;
@@ -51,15 +72,18 @@ public final class WriteCounts {
         return truncated > 0 || skips || isDue;
     }
 
-    public void heard(PeerId peer, long storageId, long count) {
-        if (count > seen(peer, storageId)) {
-            seen.put(peer.value(), new Seen(storageId, count));
+    /** Records the count of a peer. Returns where its next counts go, or null if it has not written yet. */
+    public @Nullable Seen heard(PeerId peer, long storageId, long count) {
+        Seen known = count > 0 ? seen.computeIfAbsent(peer.value(), name -> new Seen(0, 0)) : of(peer);
+        if (known != null) {
+            known.heard(storageId, count);
         }
+        return known;
     }
 
-    long seen(PeerId peer, long storageId) {
-        Seen known = seen.get(peer.value());
-        return known != null && known.storageId() == storageId ? known.count() : 0;
+    @Nullable
+    Seen of(PeerId peer) {
+        return seen.get(peer.value());
     }
 
     /** Adds a member that may not have sent a message yet. Returns whether it is new. */
@@ -86,7 +110,7 @@ public final class WriteCounts {
     void writeTo(RuntimeState.Builder state) {
         seen.forEach((peer, known) -> state.addWriteCounts(PeerStorage.newBuilder()
                 .setPeer(peer)
-                .setStorageId(known.storageId())
-                .setWriteCount(known.count())));
+                .setStorageId(known.storageId)
+                .setWriteCount(known.count)));
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Sends the messages of the engine, but delays commit notices while new entries always follow them at once. The entries
@@ -30,7 +31,8 @@ final class CommitNotices<M> {
 
     private final EngineFactory<M> engine;
     private final FrameSender frames;
-    private final Map<PeerId, FrameSender.Prepared> delayed = new LinkedHashMap<>();
+    private final Map<PeerId, FrameSender.Prepared<M>> delayed = new LinkedHashMap<>();
+    private boolean isDelaying;
     private int series;
 
     /** Whether another message has followed the last entries. It may grant a read that waits for the next notice. */
@@ -47,21 +49,22 @@ final class CommitNotices<M> {
     /**
      * Sends or delays the messages of a poll. Each peer gets its messages in their order.
      *
-     * @param prepared the frame for each message
+     * @param preparing returns the frame for a message
      */
-    void send(List<Ready.Send<M>> messages, List<FrameSender.Prepared> prepared, long nowNanos) {
+    void send(List<Ready.Send<M>> messages, Function<Ready.Send<M>, FrameSender.Prepared<M>> preparing, long nowNanos) {
         if (nowNanos >= dueAtNanos) {
             endSeries();
         }
         boolean hasEntries = false;
         for (int i = 0; i < messages.size(); i++) {
             M message = messages.get(i).message();
-            FrameSender.Prepared frame = prepared.get(i);
-            FrameSender.Prepared notice = delayed.remove(frame.to());
+            FrameSender.Prepared<M> frame = preparing.apply(messages.get(i));
+            FrameSender.Prepared<M> notice = !isDelaying ? null : delayed.remove(frame.to());
             if (engine.isCommitNotice(message)) {
                 dueAtNanos = Math.min(dueAtNanos, nowNanos + DELAY_NANOS_MAX);
                 if (series == SERIES_MIN && !isAwaited) {
                     delayed.put(frame.to(), frame);
+                    isDelaying = true;
                     continue;
                 }
             } else if (!engine.entries(message).isEmpty()) {
@@ -89,13 +92,16 @@ final class CommitNotices<M> {
     }
 
     private void sendDelayed() {
-        delayed.values().forEach(frames::send);
-        delayed.clear();
+        if (isDelaying) {
+            isDelaying = false;
+            delayed.values().forEach(frames::send);
+            delayed.clear();
+        }
         dueAtNanos = NEVER;
     }
 
     /** Returns when {@link #send} must be called again, or {@link Long#MAX_VALUE}. */
     long wakeAt() {
-        return delayed.isEmpty() ? NEVER : dueAtNanos;
+        return !isDelaying || delayed.isEmpty() ? NEVER : dueAtNanos;
     }
 }

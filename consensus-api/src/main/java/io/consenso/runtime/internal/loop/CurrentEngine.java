@@ -95,8 +95,11 @@ public final class CurrentEngine<M> {
         return progress;
     }
 
+    @SuppressWarnings("ReferenceEquality") // saves the store
     void polled(Progress newest) {
-        progress = newest;
+        if (progress != newest) {
+            progress = newest;
+        }
     }
 
     long handedToApply() {

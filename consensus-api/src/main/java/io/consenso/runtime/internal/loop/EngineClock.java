@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -45,6 +46,10 @@ final class EngineClock {
 
     /** The peers that were heard since their connections last ended. */
     private final Set<PeerId> present = new HashSet<>();
+
+    // The last value that was read from the reports, which rarely change.
+    private Optional<PeerId> lookedUp = Optional.empty();
+    private int lookedUpSlowdown;
 
     private boolean isRunning;
     private boolean isLeader;
@@ -110,6 +115,7 @@ final class EngineClock {
             change(0, nowNanos);
             isRunning = false;
             reported.clear();
+            lookedUp = Optional.empty();
             awakeGroups.decrementAndGet();
         }
     }
@@ -123,8 +129,14 @@ final class EngineClock {
         }
     }
 
+    /** Returns whether the peer was heard since its connection last ended. */
+    boolean isPresent(PeerId peer) {
+        return present.contains(peer);
+    }
+
     /** Records the slowdown in a frame of the engine. */
     void reported(PeerId peer, int ofPeer, long nowNanos) {
+        lookedUp = Optional.empty();
         if (ofPeer == 0) {
             reported.remove(peer);
         } else if (!isLate(peer, nowNanos)) {
@@ -150,6 +162,7 @@ final class EngineClock {
     /** A leader speeds up, because the peer suspects it now, or a witness must replace the peer. */
     void disconnected(PeerId peer, long nowNanos) {
         reported.remove(peer);
+        lookedUp = Optional.empty();
         present.remove(peer);
         ignoredUntil.values().removeIf(until -> until <= nowNanos);
         ignoredUntil.put(peer, nowNanos + LATE_FRAMES_NANOS);
@@ -184,12 +197,20 @@ final class EngineClock {
             }
         } else {
             isFirstReportDue = false;
-            int ofLeader = hasLeader ? reported.getOrDefault(progress.leader().orElseThrow(), 0) : 0;
+            int ofLeader = hasLeader ? slowdownOf(progress.leader()) : 0;
             change(Math.max(ofLeader, Math.min(ownSlowdown() - ELECTION_SPEEDUP, leaderlessSlowdownMax)), nowNanos);
         }
         isLeader = progress.role() == Role.LEADER;
         hasPeerReturned = false;
         dueAt = ready.wakeAtNanos();
+    }
+
+    private int slowdownOf(Optional<PeerId> leader) {
+        if (!leader.equals(lookedUp)) {
+            lookedUp = leader;
+            lookedUpSlowdown = reported.getOrDefault(leader.orElseThrow(), 0);
+        }
+        return lookedUpSlowdown;
     }
 
     /**

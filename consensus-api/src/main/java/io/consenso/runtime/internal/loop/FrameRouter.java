@@ -10,8 +10,10 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.log.WriteCounts;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.member.LostStorage;
+import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotSearch;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
@@ -26,9 +28,11 @@ import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Transport;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +43,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param <M> the engine's message type
  */
-public final class FrameRouter<M> implements Transport.Receiver {
+public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(FrameRouter.class);
 
     private final ReplicaContext context;
+    private final Host host;
+    private final AddressBook addresses;
+    private final ShortPath shortPath;
+    private final DiskSpace space;
     private final LoopLane lane;
     private final Inbox inbox;
     private final ReplicaLog log;
@@ -63,6 +71,10 @@ public final class FrameRouter<M> implements Transport.Receiver {
     /** @param flush polls the engine and processes the result */
     FrameRouter(LoopParts<M> parts, LoopWiring<M> wiring, ReadyExecutor<M> executor, Runnable flush) {
         context = parts.context();
+        host = context.node().host();
+        addresses = context.node().addresses();
+        shortPath = wiring.shortPath();
+        space = wiring.operations().space();
         lane = parts.lane();
         inbox = lane.inbox();
         log = parts.log();
@@ -82,9 +94,9 @@ public final class FrameRouter<M> implements Transport.Receiver {
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
-        context.node().addresses().received(from);
-        if (inbox.addFrame(frame, () -> receive(from, frame))) {
-            lane.wake();
+        addresses.received(from);
+        if (inbox.addFrame(from, frame)) {
+            lane.wakeForRoutine();
         } else if (!lane.isStopped()) {
             framesDropped.incrementAndGet();
         }
@@ -104,7 +116,7 @@ public final class FrameRouter<M> implements Transport.Receiver {
     public void onDisconnect(PeerId peer) {
         if (!lane.isStopped()) {
             inbox.add(() -> {
-                pacing.onDisconnect(peer, current.progress(), context.host().nanoTime());
+                pacing.onDisconnect(peer, current.progress(), host.nanoTime());
                 disconnected(peer);
             });
             lane.wakeApart();
@@ -131,24 +143,47 @@ public final class FrameRouter<M> implements Transport.Receiver {
         }
     }
 
-    private void receive(PeerId from, Bytes frame) {
+    @Override
+    public void disturb() {
+        shortPath.leave();
+    }
+
+    @Override
+    public void receive(PeerId from, Bytes frame) {
         try {
-            Envelope envelope = Envelope.parse(frame);
-            if (envelope.isFor(log.stored().storageId())) {
-                log.requireComplete(from, envelope.disks().seenCount());
+            ShortPath.KnownSender sender = shortPath.find(from, frame);
+            if (sender == null) {
+                check(from, frame);
+                return;
             }
-            if (formation.fence().accepts(from, envelope)) {
-                operations.heard(from, envelope);
-                dispatch(from, envelope);
+            log.requireComplete(from, Envelope.seenCount(frame));
+            sender.count().heard(sender.storageId(), Envelope.ownCount(frame));
+            if (sender.isLeader()) {
+                pacing.onLeaderFrame(host.nanoTime());
             }
+            onMessage(from, frame.slice(Envelope.LENGTH));
         } catch (MalformedFrameException e) {
             droppedInvalid(from, e);
         }
     }
 
-    private void dispatch(PeerId from, Envelope envelope) throws MalformedFrameException {
+    private void check(PeerId from, Bytes frame) throws MalformedFrameException {
+        Envelope envelope = Envelope.parse(frame);
+        shortPath.attend();
+        shortPath.forget(from);
+        shortPath.leaveUnless(envelope.kind() == Envelope.Kind.ENGINE || envelope.kind() == Envelope.Kind.FORWARD);
+        if (envelope.isFor(log.stored().storageId())) {
+            log.requireComplete(from, envelope.disks().seenCount());
+        }
+        if (formation.fence().accepts(from, envelope)) {
+            operations.heard(from, envelope);
+            dispatch(from, envelope, frame);
+        }
+    }
+
+    private void dispatch(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
         Bytes content = envelope.content();
-        long now = context.host().nanoTime();
+        long now = host.nanoTime();
         Progress progress = current.progress();
         if (StopNotices.isNotice(envelope)) {
             if (pacing.onStopNotice(from, logEnd(content), progress, now)) {
@@ -158,7 +193,10 @@ public final class FrameRouter<M> implements Transport.Receiver {
         }
         pacing.onFrame(from, envelope, progress, now);
         switch (envelope.kind()) {
-            case ENGINE -> onMessage(from, envelope);
+            case ENGINE -> {
+                note(from, envelope, frame);
+                onMessage(from, content);
+            }
             case FORWARD -> {
                 Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
                 if (progress.role() == Role.LEADER) {
@@ -183,10 +221,20 @@ public final class FrameRouter<M> implements Transport.Receiver {
                 current.beginIfMember();
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
-            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(), now);
+            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    /** Records the sender of a message, so that its next envelopes need no checks. */
+    private void note(PeerId from, Envelope envelope, Bytes frame) {
+        WriteCounts.Seen count = log.stored().counts().heard(from, envelope.storageId(), envelope.disks().ownCount());
+        log.stored().peers().heardRemoved(from, envelope.storageId());
+        if (count != null && pacing.hasNoted(from) && formation.fence().onlyChecks()) {
+            boolean isLeader = current.progress().leader().equals(Optional.of(from));
+            shortPath.remember(from, frame, envelope.storageId(), count, isLeader);
         }
     }
 
@@ -194,14 +242,12 @@ public final class FrameRouter<M> implements Transport.Receiver {
      * Passes a message to the engine. Drops messages with entries while there is no room for them, as if the network had
      * lost them. The engines on both sides recover from that.
      */
-    private void onMessage(PeerId from, Envelope envelope) throws MalformedFrameException {
-        log.stored().counts().heard(from, envelope.storageId(), envelope.disks().ownCount());
-        log.stored().peers().heardRemoved(from, envelope.storageId());
-        M message = codec.decode(envelope.content());
+    private void onMessage(PeerId from, Bytes content) throws MalformedFrameException {
+        M message = codec.decode(content);
         List<Entry> entries = protocol.entries(message);
         List<Entry> requested = protocol.requestedEntries(message);
-        DiskSpace space = operations.space();
-        if (space.drops(entries) || space.drops(requested) || !memory.tryReserve(entries, requested)) {
+        boolean hasEntries = !entries.isEmpty() || !requested.isEmpty();
+        if (hasEntries && (space.drops(entries) || space.drops(requested) || !memory.tryReserve(entries, requested))) {
             dropped();
         } else {
             current.get().receive(from, message);

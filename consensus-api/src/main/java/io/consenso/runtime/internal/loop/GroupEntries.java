@@ -29,6 +29,7 @@ final class GroupEntries {
     private long inheritedTo;
 
     private boolean delaysCommands;
+    private boolean isConsulted;
 
     GroupEntries(LoopParts<?> parts, Ordering ordering, SnapshotSupplier supplier) {
         this.parts = parts;
@@ -57,6 +58,7 @@ final class GroupEntries {
         if (!knowsVersion()) {
             delaysCommands = isUrgent;
         } else if (!isChangingMembers || isUrgent) {
+            isConsulted = true;
             Optional<Version> raised = versions.next(apply.version(), members);
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
@@ -75,9 +77,10 @@ final class GroupEntries {
         }
     }
 
-    /** Call it before each run. */
+    /** Call it before each full run. */
     void reset() {
         delaysCommands = false;
+        isConsulted = false;
     }
 
     /** Returns whether the commands of this run had to wait. */
@@ -85,7 +88,13 @@ final class GroupEntries {
         return delaysCommands;
     }
 
+    /** Returns whether this run has proposed all entries that are due. */
+    boolean isSettled() {
+        return isConsulted && knowsVersion();
+    }
+
     void leaderChanged() {
+        isConsulted = false;
         versions.leaderChanged();
         identity.mayBeLost();
         inheritedTo = parts.log().tail().lastIndex();
@@ -93,6 +102,7 @@ final class GroupEntries {
 
     /** Allows the last proposals to be repeated, because the engine has refused some. */
     void refused() {
+        isConsulted = false;
         versions.refused();
         identity.mayBeLost();
     }

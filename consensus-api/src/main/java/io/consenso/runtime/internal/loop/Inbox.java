@@ -3,15 +3,15 @@
 package io.consenso.runtime.internal.loop;
 
 import io.consenso.Bytes;
+import io.consenso.PeerId;
 import io.consenso.runtime.internal.snapshot.FetchWindow;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
-import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import org.jspecify.annotations.Nullable;
 
 /** The inputs that wait for the loop lane of a replica. Any thread adds them, and the loop lane does the rest. */
 final class Inbox {
@@ -26,16 +26,23 @@ final class Inbox {
 
     private static final int INPUTS_PER_RUN = 256;
 
-    private final Queue<Input> waiting = new ConcurrentLinkedQueue<>();
-    private final Queue<Input> taken = new ArrayDeque<>();
+    private static final AtomicReferenceFieldUpdater<Inbox, @Nullable Item> NEWEST =
+            AtomicReferenceFieldUpdater.newUpdater(Inbox.class, Item.class, "newest");
+
+    /** A stack of the items that have arrived. Adding one stores a single reference. */
+    private volatile @Nullable Item newest;
+
+    /** Older items for which a run had no time, in their order. */
+    private @Nullable Item left;
+
+    private @Nullable Item lastLeft;
+
     private final Account small;
     private final Account large;
     private final Account chunks;
     private final Account served;
     private int chunkRequests;
     private volatile boolean isClosed;
-    private long smallBytesHandled;
-    private long largeBytesHandled;
 
     /** An input for the engine. */
     interface Input {
@@ -43,6 +50,63 @@ final class Inbox {
 
         /** Called in place of {@link #run} if the replica has stopped. */
         default void discard() {}
+    }
+
+    /** Handles the items. */
+    interface Handler {
+        void receive(PeerId from, Bytes frame);
+
+        /** Called before an input that is not routine. */
+        void disturb();
+    }
+
+    /** An input, or a frame. */
+    abstract static class Item {
+        private @Nullable Item next;
+
+        abstract void run(Handler handler) throws Exception;
+
+        void discard() {}
+    }
+
+    private static final class Task extends Item {
+        private final Input input;
+        private final boolean isRoutine;
+
+        Task(Input input, boolean isRoutine) {
+            this.input = input;
+            this.isRoutine = isRoutine;
+        }
+
+        @Override
+        void run(Handler handler) throws Exception {
+            if (!isRoutine) {
+                handler.disturb();
+            }
+            input.run();
+        }
+
+        @Override
+        void discard() {
+            input.discard();
+        }
+    }
+
+    private static final class Received extends Item {
+        private final PeerId from;
+        private final Bytes frame;
+        private final @Nullable Account account;
+
+        Received(PeerId from, Bytes frame, @Nullable Account account) {
+            this.from = from;
+            this.frame = frame;
+            this.account = account;
+        }
+
+        @Override
+        void run(Handler handler) {
+            handler.receive(from, frame);
+        }
     }
 
     Inbox(MemoryBudget budget) {
@@ -53,30 +117,108 @@ final class Inbox {
     }
 
     void add(Input input) {
-        waiting.add(input);
+        push(new Task(input, false));
+    }
+
+    /** Adds an input that only concerns commands, so that the loop stays on its {@link ShortPath}. */
+    void addRoutine(Input input) {
+        push(new Task(input, true));
+    }
+
+    /** Adds a frame of a member. Returns false if the budget has no room for it. */
+    boolean addFrame(PeerId from, Bytes frame) {
+        // A fetch does not ask for less than the shortest chunks, and a lost chunk stops it for a timeout.
+        int chunkBytes = Envelope.Kind.SNAPSHOT_CHUNK.isOf(frame) ? FetchWindow.CHUNK_BYTES_MIN : 0;
+        Account account = large;
+        if (frame.length() <= SMALL_FRAME_BYTES + chunkBytes && small.heldBytes() < SMALL_FRAMES_BYTES_MAX) {
+            account = small;
+            small.acquire(cost(frame));
+        } else if (!large.tryAcquire(cost(frame))) {
+            return false;
+        }
+        push(new Received(from, frame, account));
+        return true;
+    }
+
+    private static long cost(Bytes frame) {
+        return (long) frame.length() + FRAME_COST_BYTES;
+    }
+
+    private void push(Item item) {
+        do {
+            item.next = newest;
+        } while (!NEWEST.compareAndSet(this, item.next, item));
         if (isClosed) {
-            discard(waiting);
+            discard(takeArrived());
         }
     }
 
-    /** Adds the input for a frame of a member. Returns false if the budget has no room for it. */
-    boolean addFrame(Bytes frame, Input input) {
-        long bytes = (long) frame.length() + FRAME_COST_BYTES;
-        // A fetch does not ask for less than the shortest chunks, and a lost chunk stops it for a timeout.
-        int chunkBytes = Envelope.Kind.SNAPSHOT_CHUNK.isOf(frame) ? FetchWindow.CHUNK_BYTES_MIN : 0;
-        boolean isSmall =
-                frame.length() <= SMALL_FRAME_BYTES + chunkBytes && small.heldBytes() < SMALL_FRAMES_BYTES_MAX;
-        if (isSmall) {
-            small.acquire(bytes);
-        } else if (!large.tryAcquire(bytes)) {
-            return false;
+    /** Returns the items that have arrived, the oldest first. */
+    private @Nullable Item takeArrived() {
+        Item oldest = null;
+        Item item = NEWEST.getAndSet(this, null);
+        while (item != null) {
+            Item older = item.next;
+            item.next = oldest;
+            oldest = item;
+            item = older;
         }
-        add(() -> {
-            smallBytesHandled += isSmall ? bytes : 0;
-            largeBytesHandled += isSmall ? 0 : bytes;
-            input.run();
-        });
-        return true;
+        return oldest;
+    }
+
+    boolean isEmpty() {
+        return newest == null && left == null;
+    }
+
+    /** Returns the last item so far, for {@link #runUpTo}. */
+    @Nullable
+    Item last() {
+        Item arrived = newest;
+        return arrived != null ? arrived : lastLeft;
+    }
+
+    /** Runs the items up to this one, or a limited number. If one throws, the others stay for the next run. */
+    @SuppressWarnings("ReferenceEquality") // finds the item, and its account
+    void runUpTo(@Nullable Item last, Handler handler) throws Exception {
+        if (last == null) {
+            return;
+        }
+        Item next = takeArrived();
+        if (lastLeft != null) {
+            lastLeft.next = next;
+            next = left;
+        }
+        long smallBytes = 0;
+        long largeBytes = 0;
+        try {
+            Item item = null;
+            for (int i = 0; i < INPUTS_PER_RUN && item != last && next != null; i++) {
+                item = next;
+                next = item.next;
+                if (item instanceof Received received) {
+                    smallBytes += received.account == small ? cost(received.frame) : 0;
+                    largeBytes += received.account == large ? cost(received.frame) : 0;
+                }
+                item.run(handler);
+            }
+        } finally {
+            keep(next);
+            if (smallBytes > 0) {
+                small.release(smallBytes);
+            }
+            if (largeBytes > 0) {
+                large.release(largeBytes);
+            }
+        }
+    }
+
+    private void keep(@Nullable Item rest) {
+        left = rest;
+        Item end = rest;
+        while (end != null && end.next != null) {
+            end = end.next;
+        }
+        lastLeft = end;
     }
 
     /**
@@ -108,51 +250,21 @@ final class Inbox {
         return () -> chunks.release(bytes);
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
-    }
-
-    /** Takes the inputs of one run. */
-    void take() {
-        Input input = waiting.poll();
-        while (input != null) {
-            taken.add(input);
-            input = taken.size() < INPUTS_PER_RUN ? waiting.poll() : null;
-        }
-    }
-
-    /** Runs the inputs that were taken. If one throws, the others stay for the next run. */
-    void runTaken() throws Exception {
-        try {
-            while (!taken.isEmpty()) {
-                taken.remove().run();
-            }
-        } finally {
-            if (smallBytesHandled > 0) {
-                small.release(smallBytesHandled);
-                smallBytesHandled = 0;
-            }
-            if (largeBytesHandled > 0) {
-                large.release(largeBytesHandled);
-                largeBytesHandled = 0;
-            }
-        }
-    }
-
     /** Discards all inputs, also later ones. */
     void close() {
         isClosed = true;
-        discard(taken);
-        discard(waiting);
+        discard(left);
+        keep(null);
+        discard(takeArrived());
         small.close();
         large.close();
         chunks.close();
         served.close();
     }
 
-    private static void discard(Queue<Input> inputs) {
-        for (Input input = inputs.poll(); input != null; input = inputs.poll()) {
-            input.discard();
+    private static void discard(@Nullable Item first) {
+        for (Item item = first; item != null; item = item.next) {
+            item.discard();
         }
     }
 }

@@ -38,6 +38,7 @@ final class LeadershipTransfer {
 
     private boolean hasResigned;
     private boolean hasResignedAsLeader;
+    private boolean wasLeader;
     private long preferenceAt;
     private int preferencesTried;
 
@@ -98,16 +99,12 @@ final class LeadershipTransfer {
             hasResignedAsLeader = progress.role() == Role.LEADER;
             engine.resign();
         }
-        if (progress.role() != Role.LEADER) {
-            preferenceAt = nowNanos + PREFERENCE_NANOS;
-            untried.clear();
-        } else if (nowNanos - preferenceAt >= 0) {
+        if (progress.role() == Role.LEADER && nowNanos - preferenceAt >= 0) {
             preferenceAt = nowNanos + PREFERENCE_NANOS;
             tryPreferred(engine);
         }
     }
 
-    /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
     /** Records a frame of a peer. If it is the preferred leader, it gets its turn also in a group that then sleeps. */
     void heard(PeerId peer) {
         List<PeerId> order = context.options().preferredLeaders();
@@ -122,9 +119,19 @@ final class LeadershipTransfer {
         return untried.isEmpty() ? Long.MAX_VALUE : preferenceAt;
     }
 
+    boolean prefersAnother() {
+        return preferredCount() > 0;
+    }
+
+    private int preferredCount() {
+        List<PeerId> order = context.options().preferredLeaders();
+        return order.contains(context.self()) ? order.indexOf(context.self()) : order.size();
+    }
+
+    /** Hands over to a replica that is preferred to this one. Each attempt tries the next of them. */
     private void tryPreferred(Engine<?> engine) {
         List<PeerId> order = context.options().preferredLeaders();
-        int better = order.contains(context.self()) ? order.indexOf(context.self()) : order.size();
+        int better = preferredCount();
         if (better > 0) {
             PeerId preferred = order.get(preferencesTried++ % better);
             untried.remove(preferred);
@@ -137,6 +144,11 @@ final class LeadershipTransfer {
     /** Completes the requests that the last poll has decided. */
     void follow(Progress progress, long nowNanos) {
         boolean isLeader = progress.role() == Role.LEADER;
+        if (!wasLeader) {
+            preferenceAt = nowNanos + PREFERENCE_NANOS;
+            untried.clear();
+        }
+        wasLeader = isLeader;
         boolean isHandingOver =
                 isLeader ? progress.successor().isPresent() : progress.leader().isEmpty();
         if (hasResigned && !(hasResignedAsLeader && isHandingOver)) {

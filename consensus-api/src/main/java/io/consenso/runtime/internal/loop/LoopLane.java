@@ -3,21 +3,30 @@
 package io.consenso.runtime.internal.loop;
 
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.spi.Host;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /** Runs the loop of a replica when it has an input or a timer is due, until the replica stops. */
 public final class LoopLane {
-    private final Host.Lane lane;
+    private static final AtomicIntegerFieldUpdater<LoopLane> SCHEDULED =
+            AtomicIntegerFieldUpdater.newUpdater(LoopLane.class, "scheduled");
+
+    private final ReplicaHost.HaltingLane lane;
     private final Inbox inbox;
-    private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Runnable running = this::run;
+    private final Runnable running;
+    private volatile int scheduled;
+
+    /** Whether the next run must leave the {@link ShortPath}. */
+    private volatile boolean isDisturbed;
+
     private Runnable step = () -> {};
     private volatile boolean stopped;
     private long timerAtNanos = Long.MAX_VALUE;
 
     public LoopLane(ReplicaContext context) {
         lane = context.host().lightLane(context.name() + "-loop");
+        running = lane.repeated(this::run);
         inbox = new Inbox(context.node().budget());
     }
 
@@ -39,25 +48,58 @@ public final class LoopLane {
     void submit(Inbox.Input input) {
         if (!stopped) {
             inbox.add(input);
-            wake();
+            wakeForRoutine();
         }
     }
 
-    /** Schedules a run of the loop. Any thread. */
+    /** Adds an input that only concerns commands. Any thread. */
+    void submitRoutine(Inbox.Input input) {
+        if (!stopped) {
+            inbox.addRoutine(input);
+            wakeForRoutine();
+        }
+    }
+
+    /** Schedules a run that looks at everything. Any thread. */
     public void wake() {
-        if (!stopped && scheduled.compareAndSet(false, true)) {
+        isDisturbed = true;
+        wakeForRoutine();
+    }
+
+    /** Does the same as {@link #wake}, but never runs the loop on the calling thread. */
+    void wakeApart() {
+        isDisturbed = true;
+        wakeApartForRoutine();
+    }
+
+    /** Schedules a run for inputs, commands, queries or timeouts. Any thread. */
+    public void wakeForRoutine() {
+        if (trySchedule()) {
             lane.execute(running);
         }
     }
 
     /**
-     * Schedules a run of the loop, but never on the calling thread. For example, a thread of the application may
-     * propose further commands. These share a batch while another thread wakes up.
+     * Does the same as {@link #wakeForRoutine}, but never runs the loop on the calling thread. A thread of the application
+     * may propose further commands. These share a batch while another thread wakes up.
      */
-    public void wakeApart() {
-        if (!stopped && scheduled.compareAndSet(false, true)) {
+    public void wakeApartForRoutine() {
+        if (trySchedule()) {
             lane.defer(running);
         }
+    }
+
+    private boolean trySchedule() {
+        return !stopped && scheduled == 0 && SCHEDULED.compareAndSet(this, 0, 1);
+    }
+
+    /** Returns whether {@link #wake} or {@link #wakeApart} was called since the last call. Loop lane. */
+    boolean takeDisturbance() {
+        if (!isDisturbed) {
+            return false;
+        }
+        isDisturbed = false;
+        return true;
     }
 
     /** Runs the loop at this time at the latest. Loop lane. */
@@ -68,18 +110,18 @@ public final class LoopLane {
                 // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
                 if (atNanos == timerAtNanos) {
                     timerAtNanos = Long.MAX_VALUE;
-                    wake();
+                    wakeForRoutine();
                 }
             });
         }
     }
 
     private void run() {
-        scheduled.set(false);
+        scheduled = 0;
         if (!stopped) {
             step.run();
             if (!inbox.isEmpty()) {
-                wake();
+                wakeForRoutine();
             }
         }
     }

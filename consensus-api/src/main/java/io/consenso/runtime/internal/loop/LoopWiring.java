@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param <M> the engine's message type
  */
 record LoopWiring<M>(
+        ShortPath shortPath,
         CurrentEngine<M> current,
         Ordering ordering,
         GroupEntries groupEntries,
@@ -44,6 +45,6 @@ record LoopWiring<M>(
         CurrentEngine<M> current = new CurrentEngine<>(parts, formation, demand, pacing, readAhead, restored);
         GroupEntries groupEntries = new GroupEntries(parts, ordering, supplier);
         Operations operations = new Operations(parts, current, demand, formation.invitations(), groupEntries);
-        return new LoopWiring<>(current, ordering, groupEntries, operations, pacing, memory, readAhead, formation, supplier);
+        return new LoopWiring<>(new ShortPath(parts.log().stored().peers()), current, ordering, groupEntries, operations, pacing, memory, readAhead, formation, supplier);
     }
 }

@@ -8,18 +8,20 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.DiskLag;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.member.Invitations;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
+import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The work of a replica besides commands and queries: changes of the members, hand-overs, disks that are full or slow,
+ * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks,
  * and snapshots that others wait for. Loop lane only, unless a method says otherwise.
  */
 public final class Operations {
@@ -33,7 +35,9 @@ public final class Operations {
     private final GroupEntries groupEntries;
     private final MembershipRequests changes;
     private final DiskSpace space;
-    private final DiskLag lag;
+    private final MemberKind kind;
+    private final LogTail tail;
+    private final LocalRequests requests;
     private final LeadershipTransfer transfer;
 
     Operations(LoopParts<?> parts, CurrentEngine<?> current, SnapshotDemand demand, Invitations invitations, GroupEntries groupEntries) {
@@ -46,7 +50,9 @@ public final class Operations {
         EngineFactory<?> protocol = parts.setup().engine();
         changes = new MembershipRequests(context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
         space = new DiskSpace(context, protocol);
-        lag = new DiskLag(parts.log(), parts.timeoutNanos());
+        kind = parts.setup().kind();
+        tail = parts.log().tail();
+        requests = parts.requests();
         transfer = new LeadershipTransfer(context, space);
     }
 
@@ -98,15 +104,28 @@ public final class Operations {
     }
 
     /** Returns whether this replica has no work and its whole log is committed. */
-    boolean isReplicaIdle() {
+    boolean isReplicaIdle(boolean isSteady) {
         Progress progress = current.progress();
-        return !current.isRepairing()
-                && parts.requests().isIdle()
-                && isIdle()
-                && parts.setup().kind().isSettled(progress.commitIndex(), parts.log().tail().lastIndex())
-                && progress.successor().isEmpty()
-                && progress.fetch().isEmpty()
-                && progress.membership().change().isEmpty();
+        return kind.isSettled(progress.commitIndex(), tail.lastIndex())
+                && requests.isIdle()
+                && (isSteady || (isIdle() && !isInTransition(progress)));
+    }
+
+    private boolean isInTransition(Progress progress) {
+        return current.isRepairing()
+                || progress.successor().isPresent()
+                || progress.fetch().isPresent()
+                || progress.membership().change().isPresent();
+    }
+
+    /** Returns whether only new inputs can give this class work; see {@link ShortPath}. */
+    boolean hasLeftNothing(Progress progress) {
+        return isIdle()
+                && !isInTransition(progress)
+                && space.isEnoughEverywhere()
+                && !demand.isUrgent()
+                && !invitations.awaitsReplies()
+                && (progress.role() != Role.LEADER || (groupEntries.isSettled() && !transfer.prefersAnother()));
     }
 
     /** Records an accepted frame. */
@@ -123,9 +142,8 @@ public final class Operations {
         space.disconnected(peer);
     }
 
-    /** Tells the engine what the disk needs. Call it after the inputs of a run. */
-    void beforeCommands(long nowNanos) {
-        lag.report(current.get(), nowNanos);
+    /** Takes the snapshot that the storage needs. Call it after the inputs of a run. */
+    void beforeCommands() {
         demand.serveStorage(current.get(), current.handedToApply());
     }
 
@@ -153,8 +171,8 @@ public final class Operations {
     }
 
     /** Does what is due at the end of a run. Returns when the loop must run again. */
-    long settle(Progress progress, long nowNanos) {
-        long checkAt = Math.min(lag.follow(progress, parts.log().tail().lastIndex(), nowNanos), invitations.introduce(nowNanos));
+    long settle(long nowNanos) {
+        long checkAt = invitations.introduce(nowNanos);
         boolean isSteady = isIdle() && !groupEntries.delaysCommands();
         return Math.min(Math.min(checkAt, transfer.wakeAt()), isSteady ? Long.MAX_VALUE : nowNanos + CHECK_NANOS);
     }

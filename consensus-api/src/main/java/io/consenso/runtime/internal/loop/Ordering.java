@@ -90,7 +90,7 @@ public final class Ordering {
         proposals = requests.proposals();
         own = requests.session();
         entries = parts.apply().replication().newEntryMaker((atIndex, work, whenExecuted) -> parts.apply()
-                .execute(atIndex, work, prepared -> parts.lane().submit(() -> whenExecuted.accept(prepared))));
+                .execute(atIndex, work, prepared -> parts.lane().submitRoutine(() -> whenExecuted.accept(prepared))));
         random = context.host().random();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }

@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.LogEnd;
 import io.consenso.spi.Host;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides how fast the time of the engine passes: not at all while the group sleeps, and slowly while many groups are
@@ -67,6 +68,15 @@ final class Pacing {
         }
     }
 
+    /** Returns whether further frames of the engine with the same slowdown need only {@link #onLeaderFrame}. */
+    boolean hasNoted(PeerId peer) {
+        return !sleep.isAsleep() && clock.isPresent(peer);
+    }
+
+    void onLeaderFrame(long nowNanos) {
+        sleep.heardLeader(nowNanos);
+    }
+
     void onSleepRequest(PeerId from, LogEnd end, Progress progress, long lastIndex, boolean isIdle, long nowNanos) {
         sleep.onRequest(from, end, progress, lastIndex, isIdle && stops.hasLeader(progress), nowNanos);
     }
@@ -118,7 +128,7 @@ final class Pacing {
     }
 
     /** Falls asleep or wakes up at the end of a run. Returns when the loop must run again. */
-    long settle(Progress progress, boolean isIdle, boolean isMember, long nowNanos) {
+    long settle(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
         long sleepAt = sleep.follow(progress, isIdle, isMember, nowNanos);
         return Math.min(clock.wakeAt(), sleepAt);
     }

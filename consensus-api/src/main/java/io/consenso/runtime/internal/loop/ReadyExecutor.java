@@ -4,16 +4,18 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.Membership;
 import io.consenso.Role;
-import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Executes the result of a poll in the order that durability demands: appends to the log in memory, sends the messages
@@ -25,7 +27,11 @@ final class ReadyExecutor<M> {
     private final LoopParts<M> parts;
     private final ReplicaLog log;
     private final FrameSender frames;
-    private final EngineFactory.Codec<M> codec;
+    private final LoopLane lane;
+    private final ShortPath shortPath;
+    private final DiskSpace space;
+    private final Function<M, Frame> encoding;
+    private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
     private final CommitNotices<M> notices;
     private final CurrentEngine<M> current;
     private final GroupFormation formation;
@@ -37,7 +43,11 @@ final class ReadyExecutor<M> {
         this.parts = parts;
         log = parts.log();
         frames = parts.frames();
-        codec = parts.setup().engine().codec();
+        lane = parts.lane();
+        shortPath = wiring.shortPath();
+        space = wiring.operations().space();
+        encoding = parts.setup().engine().codec()::encode;
+        preparingNow = message -> prepare(message, parts.log().durableCount());
         notices = new CommitNotices<>(parts.setup().engine(), frames);
         current = wiring.current();
         formation = wiring.formation();
@@ -48,6 +58,19 @@ final class ReadyExecutor<M> {
 
     void execute(Ready<M> polled, long nowNanos) {
         Progress before = current.progress();
+        Ready<M> ready = shortPath.isSteady() ? polled : followMembers(before, polled);
+        Log.Batch change = log.append(ready);
+        if (pacing.isAsleep() && before.role() == Role.LEADER && !operations.isReplicaIdle(false)) {
+            pacing.wakeLeader(nowNanos);
+        }
+        pacing.chooseSpeed(ready, log.tail().lastIndex(), !shortPath.isSteady() && operations.isChangingMembers(), nowNanos);
+        sendNow(ready.sendNow(), nowNanos);
+        write(ready, change);
+        current.polled(ready.progress());
+    }
+
+    /** Brings the stored state up to date. Returns the poll without the messages that a change of the members outdates. */
+    private Ready<M> followMembers(Progress before, Ready<M> polled) {
         Membership members = polled.progress().membership();
         // The messages of this poll may be for new members.
         Ready<M> ready = before.membership().equals(members)
@@ -56,42 +79,46 @@ final class ReadyExecutor<M> {
         log.stored().peers().follow(ready.progress().role());
         log.stored().raise(parts.apply().version());
         log.stored().identify(parts.context().identity().groupId());
-        Log.Batch change = log.append(ready);
-        if (pacing.isAsleep() && before.role() == Role.LEADER && !operations.isReplicaIdle()) {
-            pacing.wakeLeader(nowNanos);
-        }
-        pacing.chooseSpeed(ready, log.tail().lastIndex(), operations.isChangingMembers(), nowNanos);
-        sendNow(ready.sendNow(), nowNanos);
-        write(ready, change);
-        current.polled(ready.progress());
+        return ready;
     }
 
     private void sendNow(List<Ready.Send<M>> messages, long nowNanos) {
-        if (operations.isHandingOver()) {
+        if (!shortPath.isSteady() && operations.isHandingOver()) {
             // This replica may stop soon.
             notices.endSeries();
         }
-        notices.send(messages, prepare(messages, log.durableCount()), nowNanos);
+        notices.send(messages, preparingNow, nowNanos);
     }
 
-    private List<FrameSender.Prepared> prepare(List<Ready.Send<M>> messages, long writeCount) {
-        return frames.prepare(messages, codec, writeCount, operations.space().flags(), pacing.slowdown());
+    private FrameSender.Prepared<M> prepare(Ready.Send<M> message, long writeCount) {
+        return frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
+    }
+
+    /** Returns the frames that depend on the writes so far. */
+    private List<FrameSender.Prepared<?>> promises(List<Ready.Send<M>> messages) {
+        if (shortPath.isSteady() && messages.size() <= 1) {
+            return messages.isEmpty() ? List.of() : List.of(prepare(messages.get(0), log.writeCount()));
+        }
+        List<FrameSender.Prepared<?>> promises = new ArrayList<>();
+        messages.forEach(message -> promises.add(prepare(message, log.writeCount())));
+        promises.addAll(formation.introductions().takeReplies());
+        return promises;
     }
 
     /** Writes the changes. Sends messages that depend on them after these and all earlier changes are durable. */
     private void write(Ready<M> ready, Log.Batch change) {
-        long count = log.writeCount();
-        List<FrameSender.Prepared> promises = new ArrayList<>(prepare(ready.sendAfterPersist(), count));
-        promises.addAll(formation.introductions().takeReplies());
+        List<FrameSender.Prepared<?>> promises = promises(ready.sendAfterPersist());
         if (change.isEmpty() && (promises.isEmpty() || log.isWritten())) {
             frames.send(promises);
             return;
         }
+        long batch = ready.batch();
+        long count = log.writeCount();
         boolean engineWrote = !ready.persist().isEmpty();
         // A leader handles the answers of its followers while it writes.
         log.write(change, current.progress().role() == Role.LEADER, writeFailed, () -> {
             frames.send(promises);
-            parts.lane().submit(() -> persisted(ready.batch(), count, engineWrote));
+            lane.submitRoutine(() -> persisted(batch, count, engineWrote));
         });
     }
 

@@ -9,20 +9,24 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.DiskLag;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.runtime.internal.request.Forwarder;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs the engine. Each run on the loop lane takes the inputs that have arrived, passes them and the waiting requests to
@@ -32,6 +36,12 @@ import java.util.Optional;
  */
 public final class ReplicaLoop<M> {
     private final ReplicaContext context;
+    private final Host host;
+    private final SpaceReserve reserve;
+    private final ShortPath shortPath;
+    private final DiskLag lag;
+    private final Reads reads;
+    private final BooleanSupplier isMember;
     private final LoopLane lane;
     private final Inbox inbox;
     private final LogTail tail;
@@ -65,9 +75,15 @@ public final class ReplicaLoop<M> {
         requests = parts.requests();
         apply = parts.apply();
         sender = parts.frames()::send;
-        forwarder = new Forwarder(context, requests, lane::wakeApart);
+        forwarder = new Forwarder(context, requests, lane::wakeApartForRoutine);
         LoopWiring<M> wiring = LoopWiring.of(parts, restored);
+        host = context.node().host();
+        reserve = context.node().log().space();
+        reads = requests.reads();
+        lag = new DiskLag(parts.log(), parts.timeoutNanos());
+        shortPath = wiring.shortPath();
         current = wiring.current();
+        isMember = current::isMember;
         ordering = wiring.ordering();
         groupEntries = wiring.groupEntries();
         operations = wiring.operations();
@@ -76,27 +92,35 @@ public final class ReplicaLoop<M> {
         readAhead = wiring.readAhead();
         end = new LoopEnd(parts, wiring);
         executor = new ReadyExecutor<>(parts, wiring, end::writeFailed);
-        router = new FrameRouter<>(parts, wiring, executor, () -> poll(context.host().nanoTime()));
+        router = new FrameRouter<>(parts, wiring, executor, this::flush);
         lane.drive(this::run);
         current.begin();
-        pacing.start(context.host().nanoTime());
+        pacing.start(host.nanoTime());
     }
 
     private void run() {
         try {
+            boolean isDisturbed = lane.takeDisturbance() || reserve.isLow();
             current.endRepair();
             // The clock is read afterwards, so every input has arrived at the time of the tick or before. Leases
             // depend on this, because the process can be paused between any two steps.
-            requests.reads().take();
-            inbox.take();
+            reads.take();
+            Inbox.Item last = inbox.last();
             readAhead.beginRun();
-            long now = context.host().nanoTime();
+            long now = host.nanoTime();
+            shortPath.begin(isDisturbed, now);
             current.get().tick(pacing.time(now));
-            inbox.runTaken();
-            operations.beforeCommands(now);
-            submitCommands(now);
-            operations.afterCommands(now);
-            requests.reads().ask(current.get(), operations.space().isEnoughEverywhere(), now);
+            inbox.runUpTo(last, router);
+            lag.report(current.get(), now);
+            if (shortPath.isSteady()) {
+                submitCommands(now);
+            } else {
+                operations.beforeCommands();
+                groupEntries.reset();
+                submitCommands(now);
+                operations.afterCommands(now);
+            }
+            reads.ask(current.get(), shortPath.isSteady() || operations.space().isEnoughEverywhere(), now);
             poll(now);
             readAhead.endRun();
         } catch (UncheckedIOException e) {
@@ -113,13 +137,15 @@ public final class ReplicaLoop<M> {
     private void submitCommands(long now) throws MalformedFrameException {
         Engine<M> engine = current.get();
         Progress progress = current.progress();
-        groupEntries.reset();
+        boolean isSteady = shortPath.isSteady();
         if (mayPropose(progress)) {
-            if (groupEntries.beforeCommands(engine, progress.membership(), operations.isChangingMembers())) {
+            if (isSteady) {
+                ordering.proposeCommands(engine, progress.commitIndex(), now);
+            } else if (groupEntries.beforeCommands(engine, progress.membership(), operations.isChangingMembers())) {
                 ordering.proposeCommands(engine, progress.commitIndex(), now);
                 groupEntries.afterCommands(engine);
             }
-        } else if (progress.role() != Role.LEADER && !operations.isResigning()) {
+        } else if (progress.role() != Role.LEADER && (isSteady || !operations.isResigning())) {
             // A replica that stops could not receive the answers.
             forwarder.forward(progress.leader(), sender);
         }
@@ -129,8 +155,14 @@ public final class ReplicaLoop<M> {
     private boolean mayPropose(Progress progress) {
         return progress.role() == Role.LEADER
                 && progress.successor().isEmpty()
-                && operations.space().allowsCommands()
+                && (shortPath.isSteady() || operations.space().allowsCommands())
                 && !tail.isFullWith(0);
+    }
+
+    /** Polls the engine in the middle of an input. */
+    private void flush() {
+        poll(host.nanoTime());
+        shortPath.leave();
     }
 
     private void poll(long now) {
@@ -138,16 +170,29 @@ public final class ReplicaLoop<M> {
         Ready<M> ready = current.get().poll();
         Progress progress = ready.progress();
         isProcessing = true;
+        boolean isSame = shortPath.follow(before, progress);
+        boolean isFull = !shortPath.isSteady();
         executor.execute(ready, now);
-        followLeader(before, progress);
-        if (ordering.follow(ready.persist().entries(), progress) && mayPropose(progress) && !memory.isWaiting()) {
-            lane.wake();
+        if (isFull) {
+            followLeader(before, progress);
         }
-        operations.follow(progress, now);
+        if ((isFull || progress.role() == Role.LEADER)
+                && ordering.follow(ready.persist().entries(), progress)
+                && mayPropose(progress)
+                && !memory.isWaiting()) {
+            lane.wakeForRoutine();
+        }
+        if (isFull) {
+            operations.follow(progress, now);
+        }
         applyAndAnswer(progress, now);
-        operations.fetch(progress);
+        if (isFull) {
+            operations.fetch(progress);
+        }
         expireRequests(progress.leader(), now);
-        settle(progress, now);
+        settle(progress, isFull, now);
+        // The next run must show the change to all parts.
+        shortPath.leaveUnless(isSame);
         isProcessing = false;
     }
 
@@ -173,38 +218,46 @@ public final class ReplicaLoop<M> {
             current.handToApply(progress.commitIndex());
             apply.commit(current.handedToApply());
         }
+        if (!progress.hasAnswers()) {
+            return;
+        }
         for (Progress.ReadGrant grant : progress.reads()) {
-            List<Reads.Read> granted = requests.reads().granted(grant);
+            List<Reads.Read> granted = reads.granted(grant);
             if (!granted.isEmpty()) {
                 apply.serve(grant.atIndex(), granted);
             }
         }
         for (long refused : progress.readsRefused()) {
-            requests.reads().refused(refused, now);
+            reads.refused(refused, now);
         }
     }
 
     private void expireRequests(Optional<PeerId> leader, long now) {
         if (requests.proposals().expire(now, leader)) {
             forwarder.commandExpired();
-            lane.wake();
+            lane.wakeForRoutine();
         }
-        if (requests.reads().expire(now, leader)) {
+        if (reads.expire(now, leader)) {
             apply.dropLate(now);
         }
         forwarder.askForLost(now, leader, sender);
     }
 
     /** Sleeps if the group is idle, returns unused memory, and sets the timer. */
-    private void settle(Progress progress, long now) {
-        long wakeAt = pacing.settle(progress, operations.isReplicaIdle(), current.isMember(), now);
+    private void settle(Progress progress, boolean isFull, long now) {
+        long wakeAt = pacing.settle(progress, operations.isReplicaIdle(!isFull), isMember, now);
         if (pacing.isAsleep()) {
             tail.release();
         } else {
-            memory.applied(apply.applied().index());
+            memory.applied(apply.appliedIndex());
         }
         memory.settle();
-        wakeAt = Math.min(wakeAt, operations.settle(progress, now));
+        wakeAt = Math.min(wakeAt, lag.follow(progress, tail.lastIndex(), now));
+        if (isFull) {
+            wakeAt = Math.min(wakeAt, operations.settle(now));
+            shortPath.end(operations.hasLeftNothing(progress), now);
+        }
+        shortPath.leaveUnless(!pacing.isAsleep());
         lane.wakeAt(Math.min(wakeAt, Math.min(executor.wakeAt(), requests.wakeAt(now, pacing.slowdown()))), now);
     }
 
@@ -213,12 +266,13 @@ public final class ReplicaLoop<M> {
      * do not wait any more. Any thread.
      */
     public void order(CommandBlock block, Runnable release) {
-        inbox.add(new Inbox.Input() {
+        inbox.addRoutine(new Inbox.Input() {
             @Override
             public void run() throws MalformedFrameException {
                 if (current.progress().role() == Role.LEADER) {
                     ordering.addRemote(block, release);
                 } else {
+                    shortPath.attend();
                     discard();
                 }
             }
@@ -228,7 +282,7 @@ public final class ReplicaLoop<M> {
                 release.run();
             }
         });
-        lane.wake();
+        lane.wakeForRoutine();
     }
 
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */

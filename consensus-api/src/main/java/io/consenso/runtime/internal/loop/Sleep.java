@@ -13,6 +13,7 @@ import io.consenso.spi.Frame;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Lets the replicas of an idle group sleep. They send nothing and need no timer, so one process can have thousands of
@@ -155,8 +156,7 @@ final class Sleep {
         silent.remove(from);
         boolean isFromLeader = leader.isPresent() && leader.get().equals(from);
         if (isFromLeader && kind == Envelope.Kind.ENGINE) {
-            leaderHeardAt = clock.time(nowNanos);
-            isLeaderHeardAfterRefusal = true;
+            heardLeader(nowNanos);
         }
         if (isAsleep && wakes(from, kind, progress)) {
             end(nowNanos);
@@ -164,6 +164,12 @@ final class Sleep {
                 wakeLeader(progress);
             }
         }
+    }
+
+    /** Records a message of the leader's engine. */
+    void heardLeader(long nowNanos) {
+        leaderHeardAt = clock.time(nowNanos);
+        isLeaderHeardAfterRefusal = true;
     }
 
     private boolean wakes(PeerId from, Envelope.Kind kind, Progress progress) {
@@ -184,7 +190,7 @@ final class Sleep {
      * @param isIdle whether this replica has no work and its whole log is committed
      * @param isMember whether this replica is a member, as far as it knows
      */
-    long follow(Progress progress, boolean isIdle, boolean isMember, long nowNanos) {
+    long follow(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
         if (afterNanos == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
@@ -212,7 +218,7 @@ final class Sleep {
         }
         return switch (progress.role()) {
             case LEADER -> idleSince + afterNanos;
-            case LEARNER, WITNESS -> isMember ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
+            case LEARNER, WITNESS -> isMember.getAsBoolean() ? wakeOthers(progress, nowNanos) : Long.MAX_VALUE;
             case FOLLOWER -> wakeSilentLeader(progress, nowNanos);
             case CANDIDATE -> Long.MAX_VALUE;
         };

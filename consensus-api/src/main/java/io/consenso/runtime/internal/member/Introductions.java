@@ -95,19 +95,19 @@ public final class Introductions {
      * Returns the confirmations to send after the next write. It stores the confirmed storage ids, and the log entry that
      * added the storage of this replica.
      */
-    public List<FrameSender.Prepared> takeReplies() {
+    public List<FrameSender.Prepared<?>> takeReplies() {
         if (toConfirm.isEmpty() && toReplace.isEmpty()) {
             return List.of();
         }
-        List<FrameSender.Prepared> taken = new ArrayList<>();
+        List<FrameSender.Prepared<?>> taken = new ArrayList<>();
         toConfirm.forEach((peer, number) -> {
             Frame confirmation = own(0, number);
-            taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, () -> confirmation));
+            taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, confirmation));
         });
         toConfirm.clear();
         toReplace.forEach((peer, lostId) -> {
             Frame replacement = own(lostId, 0);
-            taken.add(frames.prepare(peer, Envelope.Kind.STORAGE_REPLACED, () -> replacement));
+            taken.add(frames.prepare(peer, Envelope.Kind.STORAGE_REPLACED, replacement));
         });
         toReplace.clear();
         return taken;

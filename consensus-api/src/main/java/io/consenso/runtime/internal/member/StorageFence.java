@@ -85,4 +85,9 @@ public final class StorageFence {
         frames.sendTo(seen, from, Envelope.Kind.STORAGE_MISMATCH, Frame.of(Headers.encode(mismatch.build())));
         return true;
     }
+
+    /** Returns whether an accepted frame of the engine has no other effect here. */
+    public boolean onlyChecks() {
+        return setup.kind().hasState() || context.identity().groupId() != 0;
+    }
 }

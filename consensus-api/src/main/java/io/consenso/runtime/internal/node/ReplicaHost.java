@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.spi.Host;
+import io.consenso.spi.RepeatedTask;
 import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,13 +51,13 @@ public final class ReplicaHost implements Host {
     }
 
     @Override
-    public Lane lane(String name) {
-        return new HaltingLane(surroundings.around(host.lane(name)));
+    public HaltingLane lane(String name) {
+        return new HaltingLane(host.lane(name), true);
     }
 
     @Override
-    public Lane lightLane(String name) {
-        return new HaltingLane(host.lightLane(name));
+    public HaltingLane lightLane(String name) {
+        return new HaltingLane(host.lightLane(name), false);
     }
 
     /** Waits in spite of interrupts, so that a leader hands over even if the thread that closes it is interrupted. */
@@ -79,21 +80,52 @@ public final class ReplicaHost implements Host {
         }
     }
 
-    private Runnable guarded(Runnable task) {
-        return () -> {
+    private class Guarded implements Runnable {
+        private final Runnable task;
+        private final boolean runsApplication;
+
+        Guarded(Runnable task, boolean runsApplication) {
+            this.task = task;
+            this.runsApplication = runsApplication;
+        }
+
+        @Override
+        public void run() {
             try {
-                task.run();
+                if (runsApplication) {
+                    surroundings.run(task::run);
+                } else {
+                    task.run();
+                }
             } catch (Throwable t) {
                 halt(t);
             }
-        };
+        }
     }
 
-    private final class HaltingLane implements Lane {
-        private final Lane lane;
+    private final class Repeated extends Guarded implements RepeatedTask {
+        Repeated(Runnable task, boolean runsApplication) {
+            super(task, runsApplication);
+        }
+    }
 
-        HaltingLane(Lane lane) {
+    /** A lane of the replica. */
+    public final class HaltingLane implements Lane {
+        private final Lane lane;
+        private final boolean runsApplication;
+
+        private HaltingLane(Lane lane, boolean runsApplication) {
             this.lane = lane;
+            this.runsApplication = runsApplication;
+        }
+
+        /** Returns the task in a form that this lane takes again and again without allocating. */
+        public Runnable repeated(Runnable task) {
+            return new Repeated(task, runsApplication);
+        }
+
+        private Runnable guarded(Runnable task) {
+            return task instanceof Repeated ? task : new Guarded(task, runsApplication);
         }
 
         @Override

@@ -158,8 +158,8 @@ final class ReplicaAssembly {
 
     private void wake(LocalRequests.Wake wake) {
         switch (wake) {
-            case NOW -> lane.wake();
-            case SOON -> lane.wakeApart();
+            case NOW -> lane.wakeForRoutine();
+            case SOON -> lane.wakeApartForRoutine();
             case NONE -> {}
         }
     }

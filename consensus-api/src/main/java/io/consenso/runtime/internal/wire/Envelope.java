@@ -6,7 +6,10 @@ import io.consenso.Bytes;
 import io.consenso.Version;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +34,14 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
     public static final int LENGTH = 40;
 
     private static final Kind[] KINDS = Kind.values();
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    // The positions of the fields in the prefix.
+    private static final int STORAGE_AT = 1;
+    private static final int ADDRESSEE_AT = 9;
+    private static final int VERSION_AT = 17;
+    private static final int OWN_COUNT_AT = 23;
+    private static final int SEEN_COUNT_AT = 31;
 
     /**
      * What the sender knows about the disks.
@@ -105,16 +116,59 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
 
     /** Returns a prefix with the state of the sender. The slowdown and the flags for space share the last byte. */
     public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown) {
-        return Bytes.wrap(ByteBuffer.allocate(LENGTH)
-                .put(kind.code)
-                .putLong(storageId)
-                .putLong(addressee)
-                .putShort((short) version.library())
-                .putInt(version.application())
-                .putLong(disks.ownCount())
-                .putLong(disks.seenCount())
-                .put((byte) (slowdown << 4 | disks.space()))
-                .array());
+        return prefix(kind, storageId, addressee, version, disks.ownCount(), disks.seenCount(), lastByte(slowdown, disks.space()));
+    }
+
+    /** Does the same without objects for the arguments. */
+    public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, long ownCount, long seenCount, byte last) {
+        byte[] prefix = new byte[LENGTH];
+        prefix[0] = kind.code;
+        LONG.set(prefix, STORAGE_AT, storageId);
+        LONG.set(prefix, ADDRESSEE_AT, addressee);
+        // The next field overwrites the rest.
+        LONG.set(prefix, VERSION_AT, (long) version.library() << 48 | Integer.toUnsignedLong(version.application()) << 16);
+        LONG.set(prefix, OWN_COUNT_AT, ownCount);
+        LONG.set(prefix, SEEN_COUNT_AT, seenCount);
+        prefix[LENGTH - 1] = last;
+        return Bytes.wrap(prefix);
+    }
+
+    /** Returns the last byte of a prefix. */
+    public static byte lastByte(int slowdown, byte space) {
+        return (byte) (slowdown << 4 | space);
+    }
+
+    /** The fields of a prefix other than the write counts. They are the same in most frames of a sender. */
+    public record Constants(long first, long second, long third) {
+        /** The frame must be valid. */
+        public static Constants of(Bytes frame) {
+            return new Constants(longAt(frame, 0), longAt(frame, Long.BYTES), third(frame));
+        }
+
+        private static long third(Bytes frame) {
+            return (longAt(frame, 2 * Long.BYTES) & ~0xffL) | (frame.get(LENGTH - 1) & 0xffL);
+        }
+
+        public boolean matches(Bytes frame) {
+            return frame.length() >= LENGTH
+                    && first == longAt(frame, 0)
+                    && second == longAt(frame, Long.BYTES)
+                    && third == third(frame);
+        }
+    }
+
+    /** Returns {@link Disks#ownCount} of a valid frame. */
+    public static long ownCount(Bytes frame) {
+        return longAt(frame, OWN_COUNT_AT);
+    }
+
+    /** Returns {@link Disks#seenCount} of a valid frame. */
+    public static long seenCount(Bytes frame) {
+        return longAt(frame, SEEN_COUNT_AT);
+    }
+
+    private static long longAt(Bytes frame, int position) {
+        return frame.slice(position, position + Long.BYTES).toLong();
     }
 
     /** Returns whether a replica with this storage may process the frame. */
@@ -123,6 +177,12 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
     }
 
     public static Frame frame(Bytes prefix, Frame content) {
+        List<Bytes> rest = content.parts();
+        if (rest.size() == 1) {
+            return new Frame(List.of(prefix, rest.get(0)));
+        } else if (rest.size() == 2) {
+            return new Frame(List.of(prefix, rest.get(0), rest.get(1)));
+        }
         List<Bytes> parts = new ArrayList<>(content.parts().size() + 1);
         parts.add(prefix);
         parts.addAll(content.parts());
