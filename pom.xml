@@ -654,7 +654,8 @@
               <notimestamp>true</notimestamp>
               <detectOfflineLinks>false</detectOfflineLinks>
               <detectJavaApiLink>false</detectJavaApiLink>
-              <excludePackageNames>*.proto</excludePackageNames>
+              <!-- A wildcard at the end stands for one level of packages. -->
+              <excludePackageNames>*.proto:*.internal:*.internal.*:*.internal.*.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

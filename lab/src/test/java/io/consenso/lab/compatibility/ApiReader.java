@@ -89,7 +89,7 @@ final class ApiReader implements AutoCloseable {
         return lines.stream().map(Line::parse).toList();
     }
 
-    /** A module without a descriptor exports all packages but those that are generated from protobuf files. */
+    /** A module without a descriptor exports all packages but the internal ones and those of protobuf files. */
     private static ModuleDescriptor descriptor(Path root, List<String> classes) throws IOException {
         Path declared = root.resolve("module-info.class");
         if (Files.exists(declared)) {
@@ -101,7 +101,7 @@ final class ApiReader implements AutoCloseable {
         classes.stream()
                 .map(ApiReader::packageOf)
                 .distinct()
-                .filter(name -> !name.endsWith(".proto"))
+                .filter(name -> !name.endsWith(".proto") && !name.matches(".*\\.internal(\\..*)?"))
                 .forEach(module::exports);
         return module.build();
     }

@@ -86,6 +86,13 @@ class ReleasedApiTest {
     }
 
     @Test
+    void theListsOfTheNextReleaseHaveNothingInternal() {
+        assertThat(CURRENT.get("consensus-api").text()).contains("io.consenso.runtime.Replica");
+        CURRENT.forEach((module, api) ->
+                assertThat(api.text().lines()).as(module).noneMatch(line -> line.matches(".*\\.internal\\b.*")));
+    }
+
+    @Test
     void hasTheListsOfAllReleasedModules() throws IOException {
         assertThat(list(RELEASED.resolve(FIRST + "/api"), ".*")).as(PROMISE).hasSize(7);
         assertThat(list(RELEASED.resolve("f99a2ee3/api"), ".*")).as(PROMISE).hasSize(9);
