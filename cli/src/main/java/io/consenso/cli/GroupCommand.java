@@ -65,7 +65,9 @@ abstract class GroupCommand extends PrintingCommand {
         Membership members = result.join();
         List<MemberRow> rows = members.members().keySet().stream()
                 .map(id -> new MemberRow(
-                        id.value(), MemberText.kind(members, id), members.member(id).address()))
+                        id.value(),
+                        MemberText.kind(members, id),
+                        members.member(id).address()))
                 .toList();
         return print(
                 table(rows.stream()

@@ -253,7 +253,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     /** The replies that sessions store are bounded. Each snapshot contains them. */
     private void watchSnapshots() {
-        first.costs().excessSnapshot(SnapshotSize.of(cluster).bytes()).ifPresent(excess -> verdict.found(new AssertionError(excess)));
+        first.costs()
+                .excessSnapshot(SnapshotSize.of(cluster).bytes())
+                .ifPresent(excess -> verdict.found(new AssertionError(excess)));
         simulation.after(Duration.ofMillis(500), this::watchSnapshots);
     }
 

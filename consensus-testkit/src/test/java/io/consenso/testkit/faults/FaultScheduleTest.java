@@ -97,7 +97,8 @@ class FaultScheduleTest {
                 .withWeight(FaultKind.CLOCK_JUMP, 9)
                 .withPace(Duration.ofMillis(50), Duration.ofSeconds(1))
                 .withSwarm(false);
-        List<FaultKind> kinds = draw(1, options).faults().stream().map(Fault::kind).toList();
+        List<FaultKind> kinds =
+                draw(1, options).faults().stream().map(Fault::kind).toList();
         assertThat(kinds).containsOnly(FaultKind.RESET, FaultKind.CLOCK_JUMP);
         assertThat((double) Collections.frequency(kinds, FaultKind.RESET) / kinds.size())
                 .isBetween(0.05, 0.15);

@@ -80,7 +80,8 @@ final class KeyValueCheck {
 
     /** Does what {@code kv node} does with these flags, but returns the node instead of waiting for a signal. */
     private static Closeable start(String... flags) throws ReflectiveOperationException {
-        CommandLine line = Arguments.configure(new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand")), TimeUnit.MILLISECONDS);
+        CommandLine line = Arguments.configure(
+                new CommandLine(Class.forName("io.consenso.examples.kv.NodeCommand")), TimeUnit.MILLISECONDS);
         line.parseArgs(flags);
         Object command = line.getCommand();
         Method settings = command.getClass().getDeclaredMethod("settings");

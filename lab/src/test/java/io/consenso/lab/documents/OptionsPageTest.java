@@ -84,7 +84,8 @@ class OptionsPageTest {
         try (var modules = Files.newDirectoryStream(Page.ROOT, "{consensus-*,integrations}")) {
             for (Path module : modules) {
                 try (Stream<Path> files = Files.walk(module)) {
-                    files.filter(file -> module.relativize(file).toString().matches("(\\w+.)?src.main.java.*Options\\.java"))
+                    files.filter(file ->
+                                    module.relativize(file).toString().matches("(\\w+.)?src.main.java.*Options\\.java"))
                             .map(file -> String.valueOf(file.getFileName()))
                             .forEach(names::add);
                 }

@@ -68,8 +68,9 @@ class GroupInputProperties {
     @Property(tries = 10, shrinking = ShrinkingMode.OFF)
     void noContentFromAnUnknownPeerHaltsAReplica(@ForAll Protocol protocol, @ForAll Random random) throws IOException {
         RecordedGroup group = start(protocol);
-        List<byte[]> frames =
-                group.frames(NAME).stream().filter(frame -> frame[0] != ENGINE.code()).toList();
+        List<byte[]> frames = group.frames(NAME).stream()
+                .filter(frame -> frame[0] != ENGINE.code())
+                .toList();
         for (int i = 0; i < FRAMES; i++) {
             byte[] frame = withOtherContent(random, Bytes.wrap(frames.get(random.nextInt(frames.size()))));
             send(group, STRANGER, NAME, frame);

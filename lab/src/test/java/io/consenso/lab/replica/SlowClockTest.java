@@ -69,10 +69,7 @@ class SlowClockTest extends EngineTest {
     @Test
     void aHaltedLeaderRepeatsItsNotice() {
         PeerId leader = start();
-        simulation
-                .network()
-                .filter((from, to, group, frame) ->
-                        ENGINE.isOf(frame) ? Verdict.DELIVER : Verdict.DROP);
+        simulation.network().filter((from, to, group, frame) -> ENGINE.isOf(frame) ? Verdict.DELIVER : Verdict.DROP);
         halt(leader);
         simulation.run(Duration.ofMillis(100));
         simulation.network().unfilter();
