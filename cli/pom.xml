@@ -16,6 +16,8 @@
   <properties>
     <!-- The examples wait for this module, and its tests with processes mostly wait too. -->
     <forkCount>2</forkCount>
+    <!-- The scripts of the other modules do not wait for the jar with all dependencies. -->
+    <cli.shade.skip>false</cli.shade.skip>
   </properties>
 
   <dependencies>
@@ -79,6 +81,9 @@
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <skip>${cli.shade.skip}</skip>
+        </configuration>
       </plugin>
     </plugins>
   </build>
