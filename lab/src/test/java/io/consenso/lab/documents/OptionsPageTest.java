@@ -150,17 +150,17 @@ class OptionsPageTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            replies that a group stores,   runtime.ReplyMemory,            BYTES_MAX
-            stored replies of an idle,     runtime.Sessions,               REPLY_MILLIS_MAX
-            sessions of a group,           runtime.Sessions,               SESSIONS_MAX
-            the message of Rejected,       ConsensusException$Rejected,    MESSAGE_LENGTH_MAX
-            members of a Multi-Paxos,      paxos.Ballot,                   MEMBERS_MAX
-            peers of a node,               transport.netty.HandshakeRules, PEERS_MAX
-            remote clients of a node,      transport.netty.ConnectionLimit, CLIENTS_MAX
-            calls of Admin,                runtime.RemoteCalls,            ADMIN_CALLS_MAX
-            a change of the members,       runtime.MembershipRequests,     COMPLETION_NANOS_MAX
-            checkpoint(),                  runtime.Replica,                CHECKPOINT_TIMEOUT
-            the hand-over,                 runtime.Replica,                HAND_OVER_NANOS_MAX
+            replies that a group stores,   runtime.internal.request.ReplyMemory,        BYTES_MAX
+            stored replies of an idle,     runtime.internal.request.Sessions,           REPLY_MILLIS_MAX
+            sessions of a group,           runtime.internal.request.Sessions,           SESSIONS_MAX
+            the message of Rejected,       ConsensusException$Rejected,                 MESSAGE_LENGTH_MAX
+            members of a Multi-Paxos,      paxos.Ballot,                                MEMBERS_MAX
+            peers of a node,               transport.netty.HandshakeRules,              PEERS_MAX
+            remote clients of a node,      transport.netty.ConnectionLimit,             CLIENTS_MAX
+            calls of Admin,                runtime.internal.remote.RemoteCalls,         ADMIN_CALLS_MAX
+            a change of the members,       runtime.internal.member.MembershipRequests,  COMPLETION_NANOS_MAX
+            checkpoint(),                  runtime.internal.replica.ReplicaAssembly,    CHECKPOINT_TIMEOUT
+            the hand-over,                 runtime.internal.node.ReplicaContext,        HAND_OVER_NANOS_MAX
             """)
     void fixedLimitsAreTheConstantsOfTheCode(String what, String type, String constant)
             throws ReflectiveOperationException {
