@@ -127,7 +127,7 @@ final class RuntimeLimitMutants {
                         "handled-frames-stay-in-the-budget",
                         "A frame leaves the memory budget when the loop has handled it.",
                         "Inbox",
-                        "small.release(smallBytesHandled);",
+                        "small.release(smallBytes);",
                         "",
                         "NodeBudgetTest#commandsLongerThanTheBudgetPassAloneFromEverywhere"),
                 mutant(

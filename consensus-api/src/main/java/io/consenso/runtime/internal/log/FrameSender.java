@@ -108,7 +108,7 @@ public final class FrameSender {
 
     /** Loop lane. */
     public Prepared<Frame> prepare(PeerId to, Envelope.Kind kind, Frame content) {
-        return new Prepared(to, prefix(kind, stored.peers().addressOf(to)), content, Function.identity());
+        return new Prepared<>(to, prefix(kind, stored.peers().addressOf(to)), content, Function.identity());
     }
 
     /** Any lane. */

@@ -3,10 +3,10 @@
 package io.consenso.runtime.internal.log;
 
 import io.consenso.LogPosition;
+import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Thread-safe. Disk reads run outside the lock. This is correct because only durable entries are removed from
  * memory. A read may end early if that happens at the same time. Engines need complete results, so only the loop lane
- * may change the log or remove entries.
+ * may change the log or remove entries. It therefore needs no lock for the methods that only it calls.
  */
 public final class LogTail implements LogView {
     private static final int RING_MIN = 16;
+    private static final int NUMBERS_PER_WRITE = 4;
+    private static final int LOWEST_INDEX = 1;
 
     /** What the objects of an entry take beyond {@link Entry#size}. */
     static final int ENTRY_COST_BYTES = 96;
@@ -36,25 +38,25 @@ public final class LogTail implements LogView {
     private final AtomicLong nodeBytes;
 
     /** Entries from this index on are in memory, or missing if the log has gaps. Earlier ones are in the stored log. */
-    private long memoryFrom;
+    private volatile long memoryFrom;
 
     private Entry[] ring = new Entry[RING_MIN];
-    private long last;
-    private LogPosition floor;
+    private volatile long last;
+    private volatile LogPosition floor;
     private long memoryBytes;
     private int memoryEntries;
     private long changedFrom = Long.MAX_VALUE;
     private long unsyncedBytes;
     private int unsyncedEntries;
-    private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
+
+    /** For each write in progress: its batch, its lowest index, and the number and the size of its entries. */
+    private final LongQueue inFlight = new LongQueue();
 
     /**
      * Entries below {@code memoryFrom} that are being written again. The stored entries with the same indexes may be
      * damaged, so they are not read.
      */
     private final TreeMap<Long, Rewritten> rewritten = new TreeMap<>();
-
-    private record InFlight(long batch, long lowestIndex, int entries, long bytes) {}
 
     private record Rewritten(long batch, Entry entry) {}
 
@@ -73,15 +75,22 @@ public final class LogTail implements LogView {
      * installed, the new entries may have much higher indexes than the old ones, and the array must not cover the gap.
      */
     synchronized void append(long batch, Log.Batch change) {
-        change.truncateFrom().ifPresent(this::truncate);
-        change.compactTo().ifPresent(this::compact);
+        if (change.truncateFrom().isPresent()) {
+            truncate(change.truncateFrom().getAsLong());
+        }
+        if (change.compactTo().isPresent()) {
+            compact(change.compactTo().get());
+        }
         if (!change.entries().isEmpty()) {
             long bytes = Entry.sizeOf(change.entries());
-            inFlight.add(new InFlight(
-                    batch, change.entries().get(0).index(), change.entries().size(), bytes));
+            inFlight.add(batch);
+            inFlight.add(change.entries().get(0).index());
+            inFlight.add(change.entries().size());
+            inFlight.add(bytes);
             unsyncedBytes += bytes;
             unsyncedEntries += change.entries().size();
-            for (Entry entry : change.entries()) {
+            for (int i = 0; i < change.entries().size(); i++) {
+                Entry entry = change.entries().get(i);
                 if (entry.index() > floor.index()) {
                     put(batch, entry);
                 }
@@ -91,12 +100,15 @@ public final class LogTail implements LogView {
 
     /** Reports that all writes up to and including this batch are durable. Their entries may be removed from memory. */
     synchronized void persisted(long batch) {
-        while (!inFlight.isEmpty() && inFlight.peek().batch() <= batch) {
-            InFlight written = inFlight.remove();
-            unsyncedBytes -= written.bytes();
-            unsyncedEntries -= written.entries();
+        while (!inFlight.isEmpty() && inFlight.get(0) <= batch) {
+            inFlight.remove();
+            inFlight.remove();
+            unsyncedEntries -= (int) inFlight.remove();
+            unsyncedBytes -= inFlight.remove();
         }
-        rewritten.values().removeIf(write -> write.batch() <= batch);
+        if (!rewritten.isEmpty()) {
+            rewritten.values().removeIf(write -> write.batch() <= batch);
+        }
         long keepFrom = firstUnsynced();
         while (memoryBytes > cacheBytes && memoryFrom < keepFrom) {
             dropFirst();
@@ -120,12 +132,12 @@ public final class LogTail implements LogView {
     }
 
     /** Returns the memory of the durable entries, in bytes. */
-    synchronized long cachedBytes() {
+    long cachedBytes() {
         return Math.max(0, memoryBytes + (long) memoryEntries * ENTRY_COST_BYTES - unsyncedMemoryBytes());
     }
 
     /** Returns the memory of the entries that are not durable yet, in bytes. */
-    synchronized long unsyncedMemoryBytes() {
+    long unsyncedMemoryBytes() {
         return unsyncedBytes + (long) unsyncedEntries * ENTRY_COST_BYTES;
     }
 
@@ -165,8 +177,8 @@ public final class LogTail implements LogView {
 
     private long firstUnsynced() {
         long first = last + 1;
-        for (InFlight write : inFlight) {
-            first = Math.min(first, write.lowestIndex());
+        for (int i = LOWEST_INDEX; i < inFlight.size(); i += NUMBERS_PER_WRITE) {
+            first = Math.min(first, inFlight.get(i));
         }
         return first;
     }
@@ -180,27 +192,27 @@ public final class LogTail implements LogView {
      * Returns whether the entries that wait for the disk, plus {@code bytes} more, reach the maximum. Further entries
      * must then wait.
      */
-    public synchronized boolean isFullWith(long bytes) {
+    public boolean isFullWith(long bytes) {
         return unsyncedBytes + bytes >= unsyncedBytesMax;
     }
 
     /** Returns whether the entries from this index on can be read without the disk. */
-    public synchronized boolean isInMemory(long index) {
+    public boolean isInMemory(long index) {
         return index >= memoryFrom;
     }
 
     /** Returns whether any entry up to this index is not durable yet. */
-    synchronized boolean isUnsyncedBelow(long index) {
-        return !inFlight.isEmpty() && inFlight.peek().lowestIndex() <= index;
+    boolean isUnsyncedBelow(long index) {
+        return !inFlight.isEmpty() && inFlight.get(LOWEST_INDEX) <= index;
     }
 
     @Override
-    public synchronized LogPosition floor() {
+    public LogPosition floor() {
         return floor;
     }
 
     @Override
-    public synchronized long lastIndex() {
+    public long lastIndex() {
         return last;
     }
 
@@ -232,7 +244,7 @@ public final class LogTail implements LogView {
 
     @Override
     public List<Entry> entries(long from, long toExclusive, long bytesMax) {
-        List<Entry> found = new ArrayList<>();
+        List<Entry> found = new ArrayList<>(toExclusive - from == 1 ? 1 : 4);
         long next;
         long diskUntil;
         List<Rewritten> newer;

@@ -35,6 +35,13 @@ public final class ReadAhead implements LogView {
 
     private List<Part> parts = List.of();
     private boolean isReading;
+
+    /** Whether nothing is wanted, being read or kept. */
+    private boolean isUnused = true;
+
+    /** Whether the account may still receive memory that it has waited for. */
+    private boolean mayBeGranted;
+
     private volatile @Nullable List<Part> arrived;
 
     /** All entries from one index to another (exclusive), or why they could not be read above this floor. */
@@ -68,12 +75,16 @@ public final class ReadAhead implements LogView {
 
     /** Begins to read what this run has lacked. */
     public void endRun() {
+        if (isUnused) {
+            return;
+        }
         parts = List.of();
         if (!isReading && !wanted.isEmpty()) {
             startReading();
         } else if (!isReading && account.heldBytes() > 0) {
             account.release(account.heldBytes());
         }
+        isUnused = !isReading && wanted.isEmpty() && !mayBeGranted;
         wanted.clear();
     }
 
@@ -81,7 +92,8 @@ public final class ReadAhead implements LogView {
         long bytes = wanted.values().stream()
                 .mapToLong(each -> Math.min(each, reservedBytesMax))
                 .sum();
-        if (account.heldBytes() > 0 || account.acquireOrWait(Math.min(bytes, reservedBytesMax), wake)) {
+        mayBeGranted = account.heldBytes() == 0 && !account.acquireOrWait(Math.min(bytes, reservedBytesMax), wake);
+        if (!mayBeGranted) {
             isReading = true;
             tail.watchChanges();
             Map<Long, Long> asked = new TreeMap<>(wanted);
@@ -126,6 +138,7 @@ public final class ReadAhead implements LogView {
             return Long.MAX_VALUE;
         }
         if (part == null || bytesMax == Long.MAX_VALUE) {
+            isUnused = false;
             wanted.merge(first, bytesMax, Math::max);
         }
         return part == null ? from : until;

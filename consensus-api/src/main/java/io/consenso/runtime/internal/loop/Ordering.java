@@ -8,6 +8,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.EntryMaker;
 import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
@@ -46,10 +47,11 @@ public final class Ordering {
     private final Proposals proposals;
     private final OwnSession own;
     private final EntryMaker entries;
+    private final EntryMaker.Queue queue = this::collect;
     private final RandomGenerator random;
     private final ArrayDeque<Queued> forwarded = new ArrayDeque<>();
     private final MemoryBudget.Account memberMemory;
-    private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
+    private final LongQueue inFlight = new LongQueue();
 
     /**
      * The proposals that the engine has not accepted yet. Refused ones are proposed again. If they were dropped, their
@@ -219,13 +221,15 @@ public final class Ordering {
     }
 
     private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
-        unaccepted.replaceAll(refused -> proposal(refused.payload()));
+        if (!unaccepted.isEmpty()) {
+            unaccepted.replaceAll(refused -> proposal(refused.payload()));
+        }
         Optional<Bytes> payload = entries.completed();
         if (payload.isPresent()) {
             unaccepted.add(proposal(payload.get()));
         }
         while (inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
-            payload = entries.next(this::collect, commitIndex);
+            payload = entries.next(queue, commitIndex);
             if (payload.isEmpty()) {
                 break;
             }
@@ -233,7 +237,7 @@ public final class Ordering {
         }
         if (!unaccepted.isEmpty()) {
             isProposed = true;
-            engine.propose(List.copyOf(unaccepted));
+            engine.propose(unaccepted.size() == 1 ? List.of(unaccepted.get(0)) : List.copyOf(unaccepted));
         }
     }
 
@@ -258,18 +262,23 @@ public final class Ordering {
             leaderChanged();
             return false;
         }
-        for (Entry entry : appended) {
+        for (int i = 0; i < appended.size(); i++) {
+            Entry entry = appended.get(i);
             if (entry.kind() == Entry.Kind.COMMANDS) {
                 inFlight.add(entry.index());
             }
         }
         entries.follow(appended, progress.commitIndex());
-        while (!inFlight.isEmpty() && inFlight.peek() <= progress.commitIndex()) {
+        while (!inFlight.isEmpty() && inFlight.get(0) <= progress.commitIndex()) {
             inFlight.remove();
         }
         if (isProposed) {
             isProposed = false;
-            unaccepted.removeIf(proposal -> !progress.refused().contains(proposal.id()));
+            if (progress.refused().isEmpty()) {
+                unaccepted.clear();
+            } else {
+                unaccepted.removeIf(proposal -> !progress.refused().contains(proposal.id()));
+            }
         }
         if (!unaccepted.isEmpty()) {
             // The engine has room again after one of its next inputs.
@@ -292,7 +301,10 @@ public final class Ordering {
     }
 
     private Optional<Work> collect(List<CommandBlock> first) throws MalformedFrameException {
-        List<CommandBlock> blocks = new ArrayList<>();
+        if (first.isEmpty() && forwarded.isEmpty() && !proposals.hasUnsent()) {
+            return Optional.empty();
+        }
+        List<CommandBlock> blocks = new ArrayList<>(1);
         int bytes = 0;
         for (CommandBlock block : first) {
             bytes += addAwaited(block, blocks);

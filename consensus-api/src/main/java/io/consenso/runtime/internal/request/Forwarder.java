@@ -48,7 +48,7 @@ public final class Forwarder {
 
     /** Sends unsent commands if a leader is known. If it sends none, reports expired commands to the leader. */
     public void forward(Optional<PeerId> leader, Sender sender) {
-        if (leader.isEmpty() || leader.get().equals(context.self())) {
+        if ((!isFloorStale && !proposals.hasUnsent()) || leader.isEmpty() || leader.get().equals(context.self())) {
             return;
         }
         while (proposals.hasUnsent() && proposals.isSentBelow(windowBytes, wake)) {
@@ -83,8 +83,12 @@ public final class Forwarder {
 
     /** Checks whether the sent commands have arrived, if none was answered for too long. */
     public void askForLost(long nowNanos, Optional<PeerId> leader, Sender sender) {
-        if (!proposals.awaitsAnswers() || proposals.head() != headSeen) {
-            headSeen = proposals.head();
+        long head = proposals.firstAwaited();
+        if (head == 0 && headSeen == 0) {
+            return;
+        }
+        if (head != headSeen) {
+            headSeen = head;
             quietSinceNanos = nowNanos;
             asking.reset();
         } else if (nowNanos - quietSinceNanos >= asking.pauseNanos()

@@ -38,6 +38,10 @@ public final class Proposals {
     private final Callbacks callbacks;
 
     private Pending[] ring = new Pending[64];
+
+    /** Whether a command was added since {@link #isIdle} last returned true. Spares most replicas the lock. */
+    private volatile boolean isUsed;
+
     private long head = 1;
     private long unsent = 1;
     private long tail = 1;
@@ -94,10 +98,11 @@ public final class Proposals {
         }
 
         private void complete() {
+            Surroundings surroundings = Surroundings.capture();
             for (int i = 0; i < commands.size(); i++) {
                 Reply reply = replies.get(i);
                 CompletableFuture<Bytes> future = commands.get(i).future;
-                Surroundings.isolate(() -> reply.complete(future));
+                surroundings.run(() -> reply.complete(future));
             }
         }
     }
@@ -124,6 +129,9 @@ public final class Proposals {
         bytes += command.length();
         Wake wake = announcement.add(unsent == tail, tail == head, isBatch);
         tail++;
+        if (!isUsed) {
+            isUsed = true;
+        }
         return wake;
     }
 
@@ -175,8 +183,13 @@ public final class Proposals {
     }
 
     /** Returns whether the loop lane must be woken for commands of a batch. */
-    synchronized boolean endBatch() {
-        return announcement.endBatch(unsent < tail);
+    boolean endBatch() {
+        if (!isUsed) {
+            return false;
+        }
+        synchronized (this) {
+            return announcement.endBatch(unsent < tail);
+        }
     }
 
     synchronized int count() {
@@ -184,8 +197,13 @@ public final class Proposals {
     }
 
     /** Returns whether there are no deadlines to check. */
-    synchronized boolean isIdle() {
-        return tail == head && answering == null;
+    boolean isIdle() {
+        if (isUsed) {
+            synchronized (this) {
+                isUsed = tail != head || answering != null;
+            }
+        }
+        return !isUsed;
     }
 
     /** Returns the next deadline, or {@link Long#MAX_VALUE}. */
@@ -197,8 +215,13 @@ public final class Proposals {
         return head < tail ? ring[slot(head)].deadlineNanos : Long.MAX_VALUE;
     }
 
-    public synchronized boolean hasUnsent() {
-        return unsent < tail;
+    public boolean hasUnsent() {
+        if (!isUsed) {
+            return false;
+        }
+        synchronized (this) {
+            return unsent < tail;
+        }
     }
 
     /** Returns about how many bytes the unsent commands have in an entry. */
@@ -270,9 +293,14 @@ public final class Proposals {
         }
     }
 
-    /** Returns whether a sent command has no reply yet. */
-    synchronized boolean awaitsAnswers() {
-        return head < unsent;
+    /** Returns the first sequence number without a reply if that command was sent, or else 0. */
+    long firstAwaited() {
+        if (!isUsed) {
+            return 0;
+        }
+        synchronized (this) {
+            return head < unsent ? head : 0;
+        }
     }
 
     /** Returns the first sequence number without a reply. */
@@ -297,7 +325,7 @@ public final class Proposals {
                 throw new IllegalStateException("command " + head + " was skipped, but " + first + " is answered");
             }
             answers = new Answers(
-                    removeUpTo(Math.min(tail, first + replies.size())), replies.subList(skip, replies.size()));
+                    removeUpTo(Math.min(tail, first + replies.size())), skip == 0 ? replies : replies.subList(skip, replies.size()));
             answering = answers;
             sendMore = whenAnswered;
             whenAnswered = null;
@@ -333,13 +361,23 @@ public final class Proposals {
      * {@code OutcomeUnknown}. Returns whether there were any.
      */
     public boolean expire(long nowNanos, Optional<PeerId> leader) {
+        if (!isUsed) {
+            return false;
+        }
         answerLate(nowNanos);
+        if (!isFirstLate(nowNanos)) {
+            return false;
+        }
         return fail(
                 nowNanos,
                 sent -> sent
                         ? new ConsensusException.OutcomeUnknown("no reply from the group before the deadline")
                         : new ConsensusException.NotLeader(
                                 "no leader accepted the command before its deadline", leader));
+    }
+
+    private synchronized boolean isFirstLate(long nowNanos) {
+        return head < tail && ring[slot(head)].deadlineNanos - nowNanos <= 0;
     }
 
     /**

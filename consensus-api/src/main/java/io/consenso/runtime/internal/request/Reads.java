@@ -56,7 +56,7 @@ public final class Reads {
 
     private final long overdueBytesMax;
     private @Nullable Read lastLeft;
-    private boolean isWatched;
+    private volatile boolean isWatched;
     private List<Read> arrived = new ArrayList<>();
     private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
     private final List<Read> unanswered = new ArrayList<>();
@@ -190,8 +190,13 @@ public final class Reads {
     }
 
     /** Returns whether the loop lane must be woken for queries of a batch. */
-    synchronized boolean endBatch() {
-        return announcement.endBatch(!arrived.isEmpty());
+    boolean endBatch() {
+        if (!isWatched) {
+            return false;
+        }
+        synchronized (this) {
+            return announcement.endBatch(!arrived.isEmpty());
+        }
     }
 
     /**
@@ -220,7 +225,9 @@ public final class Reads {
         }
         count++;
         unanswered.add(read);
-        isWatched = true;
+        if (!isWatched) {
+            isWatched = true;
+        }
     }
 
     /** Frees the place of a query that is answered or dropped. Calling it again has no effect. */
@@ -252,8 +259,15 @@ public final class Reads {
     }
 
     /** Returns whether no query needs the loop lane. */
-    synchronized boolean isIdle() {
-        isWatched = !unanswered.isEmpty();
+    boolean isIdle() {
+        if (isWatched) {
+            synchronized (this) {
+                if (unanswered.isEmpty()) {
+                    isWatched = false;
+                    forgetLastAnswer();
+                }
+            }
+        }
         return !isWatched;
     }
 
@@ -266,9 +280,13 @@ public final class Reads {
     }
 
     /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
-    public synchronized void take() {
-        waiting.addAll(arrived);
-        arrived.clear();
+    public void take() {
+        if (isWatched) {
+            synchronized (this) {
+                waiting.addAll(arrived);
+                arrived.clear();
+            }
+        }
     }
 
     /**
@@ -277,7 +295,7 @@ public final class Reads {
      * @param hasSpace whether the engine may write to the log to renew its lease
      */
     public void ask(Engine<?> engine, boolean hasSpace, long nowNanos) {
-        if (nowNanos < pausedUntilNanos || !isDue(nowNanos - askedAtNanos)) {
+        if (!isWatched || nowNanos < pausedUntilNanos || !isDue(nowNanos - askedAtNanos)) {
             return;
         }
         if (!waiting.isEmpty()) {
@@ -287,11 +305,20 @@ public final class Reads {
         isRefused = false;
         askedAtNanos = nowNanos;
         // The grant also covers the earlier requests.
-        if (hasSpace && asked.stream().allMatch(Batch::trustsLease)) {
+        if (hasSpace && trustsLease()) {
             engine.readByLease(nextId++);
         } else {
             engine.read(nextId++);
         }
+    }
+
+    private boolean trustsLease() {
+        for (Batch batch : asked) {
+            if (!batch.trustsLease()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isDue(long sinceAskedNanos) {
@@ -331,6 +358,9 @@ public final class Reads {
             return false;
         }
         sweepAtNanos = nowNanos + LocalRequests.PRECISION_NANOS;
+        if (!isWatched) {
+            return false;
+        }
         expire(waiting, nowNanos, leader);
         asked.forEach(batch -> expire(batch.reads(), nowNanos, leader));
         asked.removeIf(batch -> batch.reads().isEmpty());
