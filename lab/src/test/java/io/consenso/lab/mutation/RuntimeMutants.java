@@ -141,8 +141,8 @@ final class RuntimeMutants {
                         "applied-index-off-after-a-restore",
                         "After a snapshot is restored, the next applied entry is the one after its end.",
                         "ApplyLane",
-                        "applied = snapshot.meta().position();",
-                        "applied = new LogPosition(snapshot.meta().index() - 1, snapshot.meta().epoch());"),
+                        "reach(snapshot.meta().index(), snapshot.meta().epoch());",
+                        "reach(snapshot.meta().index() - 1, snapshot.meta().epoch());"),
                 mutant(
                         "seed-drawn-where-applied",
                         "The random seed of a command is the same on every replica.",

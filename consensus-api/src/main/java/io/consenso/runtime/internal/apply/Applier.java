@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,7 +108,7 @@ final class Applier {
      * @param announce lets the status show the entry. Called before the first future completes, which is before the
      *     end of the entry if its replies are large
      */
-    void apply(Entry entry, Runnable announce) throws MalformedFrameException {
+    void apply(Entry entry, Consumer<Entry> announce) throws MalformedFrameException {
         EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
         if (batch.style() != replication.style()) {
             replication.requireSame(batch.style(), "entry " + entry.index());
@@ -121,23 +122,30 @@ final class Applier {
         // Primary order: an update is valid only for the state that it was computed on.
         boolean isStale = replication.logsUpdates() && batch.base() != changedAt;
         int ordinal = 0;
-        List<OpenSession> closing = new ArrayList<>();
-        for (CommandBlock block : batch.blocks()) {
+        boolean closes = false;
+        for (int i = 0; i < batch.blocks().size(); i++) {
+            CommandBlock block = batch.blocks().get(i);
             OpenSession request = block.open().orElse(null);
-            if (request != null && request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version)) {
-                closing.add(request);
+            if (request != null && isClosing(request)) {
+                closes = true;
             } else if (request != null) {
                 open(request);
             } else if (isStale) {
                 skipStale(block);
             } else {
-                ordinal = applyBlock(entry.index(), ordinal, timeMillis, batch.seed(), block, announce);
+                ordinal = applyBlock(entry, ordinal, timeMillis, batch.seed(), block, announce);
             }
         }
-        // Last, because the updates of a primary were computed on a state in which the sessions exist.
-        closing.forEach(request -> close(request, entry));
-        announce.run();
+        if (closes) {
+            // Last, because the updates of a primary were computed on a state in which the sessions exist.
+            batch.blocks().forEach(block -> block.open().filter(this::isClosing).ifPresent(request -> close(request, entry)));
+        }
+        announce.accept(entry);
         answers.deliver();
+    }
+
+    private boolean isClosing(OpenSession request) {
+        return request.getClose() && Format.CLOSED_SESSIONS.isPartOf(version);
     }
 
     private void open(OpenSession request) {
@@ -229,7 +237,7 @@ final class Applier {
     }
 
     private int applyBlock(
-            long index, int firstOrdinal, long timeMillis, long seed, CommandBlock block, Runnable announce)
+            Entry entry, int firstOrdinal, long timeMillis, long seed, CommandBlock block, Consumer<Entry> announce)
             throws MalformedFrameException {
         Sessions.Session session = sessions.use(block.session()).orElse(null);
         boolean mine = block.session() == own.id();
@@ -238,7 +246,9 @@ final class Applier {
             return firstOrdinal;
         }
         session.forgetBelow(block.floor());
-        BlockReplies replies = new BlockReplies(index, block, session, mine, announce);
+        long index = entry.index();
+        boolean hasOwner = mine || remote.hasOwner(block.session());
+        BlockReplies replies = hasOwner ? new BlockReplies(entry, block, session, mine, announce) : null;
         long sequence = block.first();
         int ordinal = firstOrdinal;
         boolean isPaired = replication.isPaired();
@@ -254,25 +264,29 @@ final class Applier {
                     : apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
             session.applied(sequence, reply);
             changedAt = index;
-            replies.add(reply);
+            if (replies != null) {
+                replies.add(reply);
+            }
         }
-        replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
+        if (replies != null) {
+            replies.finish(Math.max(session.lastSequence(), block.floor() - 1) < sequence - 1);
+        }
         return ordinal;
     }
 
-    /** Passes the replies of a block to its owner in parts of a limited size. Drops them if the owner is elsewhere. */
+    /** Passes the replies of a block to its owner in parts of a limited size. */
     private final class BlockReplies {
-        private final long index;
+        private final Entry entry;
         private final CommandBlock block;
         private final Sessions.Session session;
         private final boolean mine;
-        private final Runnable announce;
-        private List<Reply> part = new ArrayList<>();
+        private final Consumer<Entry> announce;
+        private List<Reply> part = new ArrayList<>(1);
         private long partBytes;
         private boolean hasPassed;
 
-        BlockReplies(long index, CommandBlock block, Sessions.Session session, boolean mine, Runnable announce) {
-            this.index = index;
+        BlockReplies(Entry entry, CommandBlock block, Sessions.Session session, boolean mine, Consumer<Entry> announce) {
+            this.entry = entry;
             this.block = block;
             this.session = session;
             this.mine = mine;
@@ -299,7 +313,7 @@ final class Applier {
         }
 
         private void pass(boolean isGap) {
-            remote.applied(index, block, session, part, isGap);
+            remote.applied(entry.index(), block, session, part, isGap);
             if (mine && !part.isEmpty()) {
                 answers.add(session.lastSequence() - part.size() + 1, part, partBytes);
             }
@@ -307,7 +321,7 @@ final class Applier {
             partBytes = 0;
             hasPassed = true;
             if (answers.isFull()) {
-                announce.run();
+                announce.accept(entry);
                 answers.deliver();
             }
         }

@@ -12,6 +12,7 @@ import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.request.ReplyMemory;
@@ -58,13 +59,21 @@ public final class ApplyLane {
     private final LogTail tail;
     private final LocalRequests requests;
     private final Host host;
-    private final Host.Lane lane;
+    private final ReplicaHost.HaltingLane lane;
+    private final Runnable applyingCommitted;
+    private final Runnable runningHandedOver;
+    private final Consumer<Entry> announcing = entry -> reach(entry.index(), entry.epoch());
     private final Events events;
 
     private final Histogram latency = new Histogram();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long committed;
-    private volatile LogPosition applied = LogPosition.ZERO;
+
+    // Two numbers, so that an entry stores no object here. The lock keeps them together.
+    private final Object positionLock = new Object();
+    private volatile long appliedIndex;
+    private long appliedEpoch;
+
     private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
     private Optional<Waiting> toExecute = Optional.empty();
 
@@ -109,10 +118,12 @@ public final class ApplyLane {
         queries = new QueryRunner(machine, requests, context.callbacks(), this::isEnding);
         this.tail = tail;
         this.requests = requests;
-        host = context.host();
-        lane = host.lane(context.name() + "-apply");
+        host = context.node().host();
+        lane = context.host().lane(context.name() + "-apply");
+        applyingCommitted = timed(this::applyCommitted);
+        runningHandedOver = timed(this::runHandedOver);
         this.events = events;
-        capture = new StateCapture(context, lane, machine, applier, trigger, events, () -> isEnding() ? LogPosition.ZERO : applied);
+        capture = new StateCapture(context, lane, machine, applier, trigger, events, this::applied, () -> !isEnding() && appliedIndex > 0);
     }
 
     /**
@@ -120,12 +131,14 @@ public final class ApplyLane {
      * in progress; no query or snapshot runs before its end. Any thread.
      */
     public LogPosition applied() {
-        return applied;
+        synchronized (positionLock) {
+            return new LogPosition(appliedIndex, appliedEpoch);
+        }
     }
 
     /** Returns the index of {@link #applied}. Any thread. */
     public long appliedIndex() {
-        return applied.index();
+        return appliedIndex;
     }
 
     public ReplicationStyle replication() {
@@ -175,7 +188,7 @@ public final class ApplyLane {
 
     /** Continues after a pause. The applied entries are the committed ones. Loop lane. */
     public void resume() {
-        committed = applied.index();
+        committed = appliedIndex;
         isPaused = false;
         handOver(this::serveGranted);
     }
@@ -215,7 +228,7 @@ public final class ApplyLane {
      */
     private void handOver(Runnable task) {
         handedOver.add(task);
-        submit(this::runHandedOver, false);
+        submit(runningHandedOver, false);
         if (closed) {
             runAfterClose();
         }
@@ -245,10 +258,10 @@ public final class ApplyLane {
             return;
         }
         isReplyExpiryArmed = true;
-        long index = applied.index();
+        long index = appliedIndex;
         lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
             isReplyExpiryArmed = false;
-            if (applied.index() == index) {
+            if (appliedIndex == index) {
                 sessions.forgetReplies();
             }
             armReplyExpiry();
@@ -265,7 +278,7 @@ public final class ApplyLane {
                 return;
             }
             try {
-                if (snapshot.meta().index() > applied.index()) {
+                if (snapshot.meta().index() > appliedIndex) {
                     restoreNow(store, snapshot);
                     applier.answerFromRestored();
                     armReplyExpiry();
@@ -286,7 +299,7 @@ public final class ApplyLane {
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
     public void restoreNow(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
         capture.restore(store, snapshot);
-        applied = snapshot.meta().position();
+        reach(snapshot.meta().index(), snapshot.meta().epoch());
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
@@ -318,19 +331,23 @@ public final class ApplyLane {
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            submit(this::applyCommitted, !tail.isInMemory(applied.index() + 1));
+            submit(applyingCommitted, !tail.isInMemory(appliedIndex + 1));
         }
     }
 
-    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
-    private void submit(Runnable task, boolean readsDisk) {
-        Runnable timed = () -> {
+    /** Returns a task for {@link #submit}. */
+    private Runnable timed(Runnable task) {
+        return lane.repeated(() -> {
             long start = host.nanoTime();
             busySinceNanos = start;
             task.run();
             busySinceNanos = Long.MAX_VALUE;
             isQuick = host.nanoTime() - start < QUICK_NANOS;
-        };
+        });
+    }
+
+    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
+    private void submit(Runnable timed, boolean readsDisk) {
         if (isQuick && !readsDisk) {
             lane.execute(timed);
         } else {
@@ -346,16 +363,16 @@ public final class ApplyLane {
         try {
             List<Entry> entries;
             try {
-                entries = tail.entries(applied.index() + 1, committed + 1, SLICE_BYTES);
+                entries = tail.entries(appliedIndex + 1, committed + 1, SLICE_BYTES);
             } catch (UncheckedIOException e) {
                 events.unreadable(e);
                 return;
             }
-            for (Entry entry : entries) {
+            for (int i = 0; i < entries.size(); i++) {
                 if (closing) {
                     return;
                 }
-                apply(entry);
+                apply(entries.get(i));
             }
             serveGranted();
             executeIfDue();
@@ -365,27 +382,34 @@ public final class ApplyLane {
             fail(t);
             return;
         }
-        if (applied.index() < committed) {
+        if (appliedIndex < committed) {
             schedule();
         }
     }
 
     private void apply(Entry entry) throws MalformedFrameException {
-        if (entry.index() != applied.index() + 1) {
-            throw new InvariantViolation(
-                    "entry " + entry.index() + " cannot be applied after entry " + applied.index());
+        if (entry.index() != appliedIndex + 1) {
+            throw new InvariantViolation("entry " + entry.index() + " cannot be applied after entry " + appliedIndex);
         }
-        LogPosition position = new LogPosition(entry.index(), entry.epoch());
         if (entry.kind() == Entry.Kind.OMITTED) {
             applier.skip(entry);
         }
         if (entry.kind() == Entry.Kind.COMMANDS) {
             long start = host.nanoTime();
-            requests.batch(() -> applier.apply(entry, () -> applied = position));
+            requests.batch(() -> applier.apply(entry, announcing));
             latency.recordNanos(host.nanoTime() - start);
         }
         capture.applied(entry);
-        applied = position;
+        if (appliedIndex != entry.index()) {
+            reach(entry.index(), entry.epoch());
+        }
+    }
+
+    private void reach(long index, long epoch) {
+        synchronized (positionLock) {
+            appliedEpoch = epoch;
+            appliedIndex = index;
+        }
     }
 
     private boolean isEnding() {
@@ -394,12 +418,12 @@ public final class ApplyLane {
 
     private void serveGranted() {
         if (!isPaused) {
-            queries.serveUpTo(applied.index());
+            queries.serveUpTo(appliedIndex);
         }
     }
 
     private void executeIfDue() {
-        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > applied.index()) {
+        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > appliedIndex) {
             return;
         }
         Waiting waiting = toExecute.get();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ public final class StateCapture {
     private final Applier applier;
     private final SnapshotTrigger trigger;
     private final Events events;
+    private final BooleanSupplier hasState;
     private final Supplier<LogPosition> position;
     private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
 
@@ -71,10 +73,10 @@ public final class StateCapture {
         boolean isSnapshotServed();
     }
 
-    /** @param position returns the applied position, or the zero position if the lane is ending */
-    StateCapture(ReplicaContext context, Host.Lane lane, ReplicatedState machine, Applier applier, SnapshotTrigger trigger, Events events, Supplier<LogPosition> position) {
+    /** @param hasState whether an entry is applied, and the lane is not ending */
+    StateCapture(ReplicaContext context, Host.Lane lane, ReplicatedState machine, Applier applier, SnapshotTrigger trigger, Events events, Supplier<LogPosition> position, BooleanSupplier hasState) {
         this.context = context;
-        host = context.host();
+        host = context.node().host();
         callbacks = context.callbacks();
         this.lane = lane;
         this.machine = machine;
@@ -82,6 +84,7 @@ public final class StateCapture {
         this.trigger = trigger;
         this.events = events;
         this.position = position;
+        this.hasState = hasState;
     }
 
     void applied(Entry entry) {
@@ -102,24 +105,29 @@ public final class StateCapture {
     }
 
     void captureIfDue() {
-        LogPosition applied = position.get();
-        if (applied.index() == 0) {
-            return;
+        if (hasState.getAsBoolean()) {
+            long now = host.nanoTime();
+            boolean asked = !checkpoints.isEmpty();
+            if (asked || trigger.isDue(now)) {
+                captureUnlessServed(asked, now);
+            }
+            armInterval();
         }
-        boolean asked = !checkpoints.isEmpty();
+    }
+
+    private void captureUnlessServed(boolean asked, long now) {
         boolean isServed = events.isSnapshotServed();
         boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
         boolean isOverdue = trigger.isOverdue();
-        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, host.nanoTime())) {
+        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, now)) {
             if (isServed && isOverdue) {
                 LOG.warn(
                         "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
                                 + "needs another one; if this repeats, raise catchUpBytesMax",
                         context.name());
             }
-            capture(applied);
+            capture(position.get());
         }
-        armInterval();
     }
 
     /**

@@ -216,7 +216,7 @@ public final class CurrentEngine<M> {
     boolean tryRepair() {
         StoredDamage.Peers peers = damage.peersIn(progress.membership());
         boolean isRepairable =
-                repair == null ? damage.isRepairable(apply.applied().index(), peers) : repair.coversNewDamage();
+                repair == null ? damage.isRepairable(apply.appliedIndex(), peers) : repair.coversNewDamage();
         if (!damage.isInLog() || !isRepairable) {
             return false;
         }

@@ -46,7 +46,7 @@ final class GroupEntries {
 
     /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
     boolean knowsVersion() {
-        return apply.applied().index() >= inheritedTo;
+        return apply.appliedIndex() >= inheritedTo;
     }
 
     /**

@@ -98,7 +98,7 @@ public final class Repair<M> extends IdleEngine<M> {
 
     /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
     public boolean coversNewDamage() {
-        long applied = parts.apply().applied().index();
+        long applied = parts.apply().appliedIndex();
         return applied < parts.damage().neededIndex() && parts.damage().isRepairable(applied, peers);
     }
 
@@ -153,7 +153,7 @@ public final class Repair<M> extends IdleEngine<M> {
                 before.role() == Role.LEADER || before.role() == Role.CANDIDATE ? Role.FOLLOWER : before.role(),
                 before.epoch(),
                 Optional.empty(),
-                Math.max(before.commitIndex(), parts.apply().applied().index()),
+                Math.max(before.commitIndex(), parts.apply().appliedIndex()),
                 peers.members(),
                 List.of(),
                 List.of(),

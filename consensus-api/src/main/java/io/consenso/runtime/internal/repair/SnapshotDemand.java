@@ -58,7 +58,7 @@ public final class SnapshotDemand {
     /** Takes the snapshot that the storage needs, or lets the engine compact the log if it is there. */
     public void serveStorage(Engine<?> engine, long commitIndex) {
         if (isAsked && replacedTo == 0) {
-            replacedTo = apply.applied().index();
+            replacedTo = apply.appliedIndex();
         }
         isAsked = false;
         if (replacedTo == 0) {
@@ -70,7 +70,7 @@ public final class SnapshotDemand {
         }
         replacedTo = 0;
         // A fetched snapshot may not be restored and installed yet.
-        long reached = Math.min(commitIndex, apply.applied().index());
+        long reached = Math.min(commitIndex, apply.appliedIndex());
         covering.filter(meta -> log.floor().index() < meta.index() && meta.index() <= reached)
                 .ifPresent(meta -> engine.snapshotTaken(meta, meta.index()));
     }

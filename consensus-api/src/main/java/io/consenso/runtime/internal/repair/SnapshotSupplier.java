@@ -58,7 +58,7 @@ public final class SnapshotSupplier {
             supply.setIndex(meta.index())
                     .setEpoch(meta.epoch())
                     .setMembership(MembershipCodec.toByteString(meta.membership()));
-        } else if (apply.applied().index() >= index) {
+        } else if (apply.appliedIndex() >= index) {
             demand.take();
         } else {
             neededIndex = Math.max(neededIndex, index);

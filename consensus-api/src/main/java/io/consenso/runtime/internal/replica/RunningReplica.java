@@ -153,7 +153,7 @@ public final class RunningReplica implements ServedReplica {
                 progress.epoch(),
                 progress.leader(),
                 progress.commitIndex(),
-                apply.applied().index(),
+                apply.appliedIndex(),
                 parts.snapshots.store().latest().map(s -> s.meta().index()).orElse(0L),
                 progress.membership(),
                 apply.version(),
@@ -174,7 +174,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public GroupPosition position() {
-        long index = apply.applied().index();
+        long index = apply.appliedIndex();
         return identity().map(known -> new GroupPosition(known, index)).orElse(GroupPosition.ZERO);
     }
 

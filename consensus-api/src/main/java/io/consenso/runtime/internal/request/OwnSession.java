@@ -16,7 +16,7 @@ public final class OwnSession {
     private final long nonceHigh;
     private final long ttlMillis;
     private long nonceLow = 1;
-    private long id;
+    private volatile long id;
     private boolean asked;
     private long askedAtNanos;
 
@@ -26,7 +26,7 @@ public final class OwnSession {
     }
 
     /** Returns the id, or 0 if no session is open. */
-    public synchronized long id() {
+    public long id() {
         return id;
     }
 

@@ -77,6 +77,11 @@ public final class RemoteSessions {
         opening.put(request.toByteString(), new Opening(client, requestId));
     }
 
+    /** Returns whether the client of this session waits on this replica. */
+    public boolean hasOwner(long session) {
+        return !owners.isEmpty() && owners.containsKey(session);
+    }
+
     /** Returns whether these commands come from the owner of their session, and notes how it asks for results. */
     public boolean isOwner(PeerId client, ClientCommands commands) {
         Owner owner = owners.get(commands.getSession());

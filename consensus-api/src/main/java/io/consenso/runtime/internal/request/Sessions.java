@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated session table, which makes retries safe (Ongaro, dissertation, section 6.3). For each session, it
@@ -64,6 +65,12 @@ public final class Sessions {
 
     private long next = 1;
     private long timeMillis;
+
+    /** No session and no reply expires before this time. */
+    private long checkAtMillis = Long.MIN_VALUE;
+
+    /** The only session, if there is exactly one. It needs no search, and has no order to keep. */
+    private @Nullable Session only;
 
     private record Nonce(long high, long low) {
         static Nonce of(OpenSession request) {
@@ -214,6 +221,14 @@ public final class Sessions {
      */
     public long advanceTo(long stampedMillis, LongConsumer onExpired) {
         timeMillis = Math.max(timeMillis, stampedMillis);
+        if (timeMillis >= checkAtMillis) {
+            expire(onExpired);
+        }
+        memory.trim();
+        return timeMillis;
+    }
+
+    private void expire(LongConsumer onExpired) {
         while (!holders.isEmpty() && timeMillis - holders.first().lastTimeMillis >= REPLY_MILLIS_MAX) {
             forgetReplies(holders.first());
         }
@@ -228,8 +243,9 @@ public final class Sessions {
         while (byId.size() > SESSIONS_MAX) {
             onExpired.accept(remove(byUse.first()));
         }
-        memory.trim();
-        return timeMillis;
+        // A session that is used or gets a reply later is due later.
+        long oldestUse = holders.isEmpty() ? timeMillis : holders.first().lastTimeMillis;
+        checkAtMillis = Math.min(oldestUse + REPLY_MILLIS_MAX, byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().expiryMillis());
     }
 
     /** Removes the session with the nonce of this request. Returns its id if it existed. */
@@ -243,6 +259,7 @@ public final class Sessions {
         byNonce.remove(session.nonce);
         byUse.remove(session);
         byExpiry.remove(session);
+        noteCount();
         return session.id;
     }
 
@@ -289,7 +306,8 @@ public final class Sessions {
 
     /** Returns the session if it has not expired, and marks it as used. */
     public Optional<Session> use(long id) {
-        return Optional.ofNullable(byId.get(id)).map(this::touch);
+        Session session = only != null && only.id == id ? only : byId.get(id);
+        return session == null ? Optional.empty() : Optional.of(touch(session));
     }
 
     /** Returns the session if it has not expired, without marking it as used. */
@@ -302,10 +320,18 @@ public final class Sessions {
         byNonce.put(session.nonce, session);
         byUse.add(session);
         byExpiry.add(session);
+        noteCount();
+    }
+
+    private void noteCount() {
+        only = byUse.size() == 1 ? byUse.first() : null;
+        checkAtMillis = Long.MIN_VALUE;
     }
 
     private Session touch(Session session) {
-        if (session.lastTimeMillis != timeMillis) {
+        if (only != null) {
+            session.lastTimeMillis = timeMillis;
+        } else if (session.lastTimeMillis != timeMillis) {
             byUse.remove(session);
             byExpiry.remove(session);
             holders.remove(session);
@@ -340,6 +366,7 @@ public final class Sessions {
         byNonce.clear();
         byUse.clear();
         byExpiry.clear();
+        noteCount();
         timeMillis = header.getTimeMillis();
         next = header.getNextSession();
         for (SessionState state : header.getSessionsList()) {

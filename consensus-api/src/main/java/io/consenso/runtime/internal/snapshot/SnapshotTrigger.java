@@ -26,7 +26,8 @@ public final class SnapshotTrigger {
 
     private final ReplicaOptions options;
     private final double share;
-    private Extent applied = Extent.NONE;
+    private long appliedIndex;
+    private long appliedBytes;
     private Marks marks = Marks.at(Extent.NONE);
     private Marks marksBefore = marks;
     private long snapshotLength;
@@ -63,7 +64,8 @@ public final class SnapshotTrigger {
     }
 
     public void applied(long index, int entryBytes) {
-        applied = new Extent(index, applied.bytes() + entryBytes);
+        appliedIndex = index;
+        appliedBytes += entryBytes;
     }
 
     /**
@@ -71,7 +73,7 @@ public final class SnapshotTrigger {
      * {@link #restored}.
      */
     public long bytes() {
-        return applied.bytes();
+        return appliedBytes;
     }
 
     /**
@@ -86,6 +88,7 @@ public final class SnapshotTrigger {
         }
         inProgress = true;
         marksBefore = marks;
+        Extent applied = new Extent(appliedIndex, appliedBytes);
         if (isOverdue()) {
             marks = Marks.at(applied);
         } else {
@@ -107,20 +110,21 @@ public final class SnapshotTrigger {
     /** Returns what stays after the snapshot that has just begun. Assumes that recent entries have the same size. */
     public Kept kept() {
         Extent before = marksBefore.captured();
-        long entryBytes = (applied.bytes() - before.bytes()) / Math.max(1, applied.index() - before.index());
+        long entryBytes = (appliedBytes - before.bytes()) / Math.max(1, appliedIndex - before.index());
         long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
         return new Kept(
-                Math.max(0, applied.index() - trailing), marks.keptFrom().index());
+                Math.max(0, appliedIndex - trailing), marks.keptFrom().index());
     }
 
-    private boolean isDue(long nowNanos) {
+    /** Returns whether a snapshot is due, unless one is in progress. */
+    public boolean isDue(long nowNanos) {
         if (isRetry) {
             return nowNanos - sinceNanos >= retry.pauseNanos();
         }
         boolean isLogLong =
-                isComplete(options.snapshotEntries(), marks.captured().index(), applied.index())
-                        || isComplete(options.snapshotBytes(), marks.captured().bytes(), applied.bytes());
-        boolean isWorthWriting = applied.bytes() - marks.captured().bytes() >= distanceMin();
+                isComplete(options.snapshotEntries(), marks.captured().index(), appliedIndex)
+                        || isComplete(options.snapshotBytes(), marks.captured().bytes(), appliedBytes);
+        boolean isWorthWriting = appliedBytes - marks.captured().bytes() >= distanceMin();
         return (isLogLong && isWorthWriting) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
     }
 
@@ -135,7 +139,7 @@ public final class SnapshotTrigger {
     }
 
     private boolean hasNewEntries() {
-        return applied.index() > marks.captured().index();
+        return appliedIndex > marks.captured().index();
     }
 
     private long intervalNanos() {
@@ -152,7 +156,7 @@ public final class SnapshotTrigger {
      */
     public boolean isOverdue() {
         // The log of two large snapshots may have been written before the peer began.
-        return applied.bytes() - marks.keptFrom().bytes() - 2 * distanceMin() >= options.catchUpBytesMax();
+        return appliedBytes - marks.keptFrom().bytes() - 2 * distanceMin() >= options.catchUpBytesMax();
     }
 
     /** Returns whether a snapshot will become due after some time, without further entries. */
@@ -195,8 +199,9 @@ public final class SnapshotTrigger {
     /** Reports that the state was restored from a snapshot of this length. */
     public void restored(long index, long bytes, long length, long nowNanos) {
         snapshotLength = length;
-        applied = new Extent(index, bytes);
-        marks = Marks.at(applied);
+        appliedIndex = index;
+        appliedBytes = bytes;
+        marks = Marks.at(new Extent(index, bytes));
         marksBefore = marks;
         sinceNanos = nowNanos;
     }
