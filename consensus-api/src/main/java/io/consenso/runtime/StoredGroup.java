@@ -4,9 +4,9 @@ package io.consenso.runtime;
 
 import io.consenso.Bytes;
 import io.consenso.Internal;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
-import io.consenso.runtime.internal.wire.LengthPrefixed;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;

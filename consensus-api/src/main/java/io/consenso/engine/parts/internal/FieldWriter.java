@@ -4,6 +4,7 @@ package io.consenso.engine.parts.internal;
 
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.internal.Varints;
 import io.consenso.spi.Frame;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class FieldWriter {
      * writes the fields of the body.
      */
     public static FieldWriter header(long epoch, int bodyField, int bodySize) {
-        int size = numberSize(epoch) + varintSize(tag(bodyField, WITH_LENGTH)) + 1 + bodySize;
+        int size = numberSize(epoch) + Varints.size(tag(bodyField, WITH_LENGTH)) + 1 + bodySize;
         return new FieldWriter(1 + size).varint(size).number(1, epoch).nested(bodyField, bodySize);
     }
 
@@ -54,21 +55,17 @@ public final class FieldWriter {
 
     /** Returns how many bytes {@link #number} writes. */
     public static int numberSize(long value) {
-        return value == 0 ? 0 : 1 + varintSize(value);
+        return value == 0 ? 0 : 1 + Varints.size(value);
     }
 
     /** Returns how many bytes {@link #listOf} writes. */
     public static int listSize(long element) {
-        return nestedSize(varintSize(element));
+        return nestedSize(Varints.size(element));
     }
 
     /** Returns how many bytes a nested message takes whose fields have this size. */
     public static int nestedSize(int size) {
         return 2 + size;
-    }
-
-    private static int varintSize(long value) {
-        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     static int tag(int field, int type) {
@@ -82,7 +79,7 @@ public final class FieldWriter {
 
     /** Writes a list of unsigned numbers that has one element. */
     public FieldWriter listOf(int field, long element) {
-        return nested(field, varintSize(element)).varint(element);
+        return nested(field, Varints.size(element)).varint(element);
     }
 
     /** Starts a nested message. Its fields are the next {@code size} bytes. */
@@ -101,12 +98,7 @@ public final class FieldWriter {
     }
 
     private FieldWriter varint(long value) {
-        long rest = value;
-        while ((rest & ~0x7fL) != 0) {
-            bytes[position++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        bytes[position++] = (byte) rest;
+        position = Varints.put(bytes, position, value);
         return this;
     }
 

@@ -3,6 +3,8 @@
 package io.consenso.runtime.internal.wire;
 
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
+import io.consenso.internal.Varints;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
@@ -76,6 +78,8 @@ public record CommandBlock(
 
     /** Encodes commands, each with its length. */
     public static final class Writer {
+        private static final byte[] FINISHED = {};
+
         private byte[] buffer;
         private int length;
 
@@ -94,27 +98,18 @@ public record CommandBlock(
         }
 
         public static int encodedLength(Bytes command) {
-            int varint = 1;
-            for (int rest = command.length() >>> 7; rest != 0; rest >>>= 7) {
-                varint++;
-            }
-            return varint + command.length();
+            return Varints.size(command.length()) + command.length();
         }
 
         public void add(Bytes command) {
-            int rest = command.length();
-            while (rest > 0x7f) {
-                buffer[length++] = (byte) (rest | 0x80);
-                rest >>>= 7;
-            }
-            buffer[length++] = (byte) rest;
+            length = Varints.put(buffer, length, command.length());
             command.copyTo(buffer, length);
             length += command.length();
         }
 
         public Bytes finish() {
             Bytes commands = Bytes.wrap(buffer, 0, length);
-            buffer = new byte[0];
+            buffer = FINISHED;
             return commands;
         }
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
+import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;

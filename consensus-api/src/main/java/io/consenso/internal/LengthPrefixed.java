@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.wire;
+package io.consenso.internal;
 
 import io.consenso.Bytes;
 import io.consenso.spi.MalformedFrameException;
@@ -13,7 +13,7 @@ public final class LengthPrefixed {
     private final Bytes bytes;
     private int position;
 
-    LengthPrefixed(Bytes bytes) {
+    public LengthPrefixed(Bytes bytes) {
         this.bytes = bytes;
     }
 
@@ -38,20 +38,20 @@ public final class LengthPrefixed {
     }
 
     private int nextLength() throws MalformedFrameException {
-        int length = 0;
+        long length = 0;
         for (int shift = 0; ; shift += 7) {
             if (position >= bytes.length() || shift > 28) {
                 throw new MalformedFrameException("the length of a value is incomplete");
             }
             byte b = bytes.get(position++);
-            length |= (b & 0x7f) << shift;
+            length |= (b & 0x7fL) << shift;
             if (b >= 0) {
                 break;
             }
         }
-        if (length < 0 || length > bytes.length() - position) {
+        if (length > bytes.length() - position) {
             throw new MalformedFrameException("a value of " + length + " bytes is longer than the remaining bytes");
         }
-        return length;
+        return (int) length;
     }
 }

@@ -1,0 +1,25 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal;
+
+/** Writes numbers as Protocol Buffers does: seven bits in each byte, the lowest first. {@link LengthPrefixed} reads them. */
+public final class Varints {
+    private Varints() {}
+
+    /** Returns how many bytes the number takes. */
+    public static int size(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    }
+
+    /** Writes the number at this position, and returns the position after it. */
+    public static int put(byte[] target, int position, long value) {
+        int next = position;
+        long rest = value;
+        while ((rest & ~0x7fL) != 0) {
+            target[next++] = (byte) (rest | 0x80);
+            rest >>>= 7;
+        }
+        target[next++] = (byte) rest;
+        return next;
+    }
+}
