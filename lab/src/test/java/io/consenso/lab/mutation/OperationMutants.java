@@ -48,8 +48,8 @@ final class OperationMutants {
                                 "lease-covers-a-linearizable-query",
                                 "A linearizable query does not depend on a lease.",
                                 "io/consenso/runtime/Reads.java",
-                                "allMatch(Batch::trustsLease)",
-                                "anyMatch(Batch::trustsLease)")
+                                "if (!batch.trustsLease()) { return false; }",
+                                "if (batch.trustsLease()) { return true; } else if (batch == asked.peekLast()) { return false; }")
                         .foundBy("ReplicaReadTest#onlyQueriesThatTrustTheLeaseAreAnsweredWithoutAQuorum"),
                 new Mutant(
                                 "command-repeated-in-a-new-session",
@@ -76,7 +76,7 @@ final class OperationMutants {
                                 "session-closed-within-an-entry",
                                 "A session is closed after the updates that were computed while it existed.",
                                 "io/consenso/runtime/Applier.java",
-                                "closing.add(request);",
+                                "closes = true;",
                                 "close(request, entry);")
                         .foundBy("ReplicaPrimaryTest#aSessionClosesAfterTheUpdatesInItsEntry"),
                 new Mutant(
@@ -90,7 +90,7 @@ final class OperationMutants {
                                 "reply-before-the-status",
                                 "The status shows the entry of a command before its future completes.",
                                 "io/consenso/runtime/Applier.java",
-                                "if (answers.isFull()) { announce.run();",
+                                "if (answers.isFull()) { announce.accept(entry);",
                                 "if (answers.isFull()) {")
                         .foundBy("ReplicaReplyTest#largeRepliesAreDeliveredDuringTheirEntryAndImplyTheirState"),
                 new Mutant(

@@ -113,20 +113,20 @@ final class RuntimeMutants {
                         "hard-state-not-stored",
                         "The stored batch contains the hard state of the engine.",
                         "StoredState",
-                        "engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));",
+                        "engine = batch.hardState();",
                         ""),
                 mutant(
                         "hard-state-stored-late",
                         "The newest hard state is stored.",
                         "StoredState",
-                        "batch.hardState().ifPresent(state -> engine = Optional.of(state));",
-                        "Optional<Bytes> engine = this.engine; batch.hardState().ifPresent(newest -> this.engine = Optional.of(newest));"),
+                        "if (batch.hardState().isPresent()) { engine = batch.hardState(); }",
+                        "if (batch.hardState().isPresent() && batch.entries().isEmpty()) { engine = batch.hardState(); }"),
                 mutant(
                         "entries-leave-memory-before-durable",
                         "An entry stays in memory until it is on disk.",
                         "LogTail",
-                        "first = Math.min(first, write.lowestIndex());",
-                        "first = Math.max(first, write.lowestIndex());"));
+                        "first = Math.min(first, inFlight.get(i));",
+                        "first = Math.max(first, inFlight.get(i));"));
     }
 
     private static List<Mutant> applying() {
@@ -405,7 +405,7 @@ final class RuntimeMutants {
                         "lost-command-never-sent-again",
                         "A command that did not reach the leader is sent again.",
                         "Forwarder",
-                        "if (!proposals.awaitsAnswers() || proposals.head() != headSeen) {",
+                        "if (head != headSeen) {",
                         "if (headSeen <= Long.MAX_VALUE) {",
                         "ReplicaProposalTest#aForwardedCommandThatIsLostOnItsWayIsSentAgain"));
     }

@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
 import io.consenso.Version;
+import io.consenso.internal.Varints;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
@@ -18,6 +17,7 @@ import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +28,8 @@ import java.util.TreeSet;
  * each peer. It is one record, so that it is written in the same batch as log entries. Loop lane only.
  */
 public final class StoredState {
+    private static final byte ENGINE_TAG = (RuntimeState.ENGINE_FIELD_NUMBER << 3) | 2;
+    private static final byte WRITE_OFFSET_TAG = RuntimeState.WRITE_OFFSET_FIELD_NUMBER << 3;
 
     private final String engineName;
     private final WriteCounts counts;
@@ -46,7 +48,7 @@ public final class StoredState {
     private boolean changed;
 
     /** The encoded fields that an append does not change. Multi-Paxos has a new hard state with each append. */
-    private ByteString cachedFields = ByteString.EMPTY;
+    private byte[] cachedFields = {};
 
     /**
      * Decodes the stored state. Throws {@link IllegalArgumentException} if another engine has written the log.
@@ -276,20 +278,33 @@ public final class StoredState {
         if (batch.hardState().isEmpty() && !changed) {
             return batch;
         }
-        batch.hardState().ifPresent(state -> engine = Optional.of(state));
-        if (changed || batch.entries().isEmpty() || cachedFields.isEmpty()) {
+        if (batch.hardState().isPresent()) {
+            engine = batch.hardState();
+        }
+        if (changed || batch.entries().isEmpty() || cachedFields.length == 0) {
             cachedFields = encodeCachedFields();
             changed = false;
         }
-        RuntimeState.Builder state = RuntimeState.newBuilder().setWriteOffset(counts.countHardState());
-        engine.ifPresent(bytes -> state.setEngine(UnsafeByteOperations.unsafeWrap(bytes.toArray())));
-        // Two encoded messages together are one message with the fields of both.
-        byte[] encoded = cachedFields.concat(state.build().toByteString()).toByteArray();
-        return new Log.Batch(
-                Optional.of(Bytes.wrap(encoded)), batch.truncateFrom(), batch.entries(), batch.compactTo());
+        return new Log.Batch(Optional.of(encode()), batch.truncateFrom(), batch.entries(), batch.compactTo());
     }
 
-    private ByteString encodeCachedFields() {
+    /** Appends the two fields that an append changes to the others, as the generated code would write them. */
+    private Bytes encode() {
+        long offset = counts.countHardState();
+        int engineBytes = engine.isPresent() ? 1 + Varints.size(engine.get().length()) + engine.get().length() : 0;
+        byte[] encoded = Arrays.copyOf(cachedFields, cachedFields.length + engineBytes + 1 + Varints.size(offset));
+        int at = cachedFields.length;
+        if (engine.isPresent()) {
+            encoded[at] = ENGINE_TAG;
+            engine.get().copyTo(encoded, Varints.put(encoded, at + 1, engine.get().length()));
+            at += engineBytes;
+        }
+        encoded[at] = WRITE_OFFSET_TAG;
+        Varints.put(encoded, at + 1, offset);
+        return Bytes.wrap(encoded);
+    }
+
+    private byte[] encodeCachedFields() {
         RuntimeState.Builder state = RuntimeState.newBuilder();
         state.setEngineName(engineName);
         peers.writeTo(state);
@@ -303,6 +318,6 @@ public final class StoredState {
         }
         state.setStorageId(storageId);
         group.ifPresent(state::setGroup);
-        return state.build().toByteString();
+        return state.build().toByteArray();
     }
 }

@@ -44,6 +44,11 @@ public final class EntryCodec {
 
     /** Encodes commands for active replication. */
     public static Bytes encode(Work work) {
+        Bytes plain = PlainEntries.encode(work);
+        return plain != null ? plain : encodeAnyForm(work);
+    }
+
+    static Bytes encodeAnyForm(Work work) {
         return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks());
     }
 
@@ -92,6 +97,11 @@ public final class EntryCodec {
     }
 
     public static Batch decode(Bytes payload) throws MalformedFrameException {
+        Batch plain = PlainEntries.decode(payload);
+        return plain != null ? plain : decodeAnyForm(payload);
+    }
+
+    static Batch decodeAnyForm(Bytes payload) throws MalformedFrameException {
         Headers.Parsed<EntryHeader> parsed = Headers.parse(payload, EntryHeader.parser());
         EntryHeader header = parsed.header();
         List<CommandBlock> blocks = new ArrayList<>(header.getBlocksCount());
