@@ -165,7 +165,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Handles a heartbeat, a frame without a receiver, or one whose header is long or has other fields. */
+    /** Handles a heartbeat, or a frame whose receiver was not found by the bytes of its header. */
     private void onOtherRecord(byte[] body) throws MalformedFrameException {
         ReceivedFrame frame = ReceivedFrame.parse(body);
         if (frame.group().isPresent()) {

@@ -5,6 +5,7 @@ package io.consenso.transport.netty;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Transport.Receiver;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -13,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The receivers of the frames, by group. Thread-safe. */
 final class Receivers {
-    /** The key is the encoded header, so that a frame finds its receiver without being parsed. */
-    private final Map<Bytes, Subscription> byHeader = new ConcurrentHashMap<>();
-
+    private final Map<String, Subscription> byGroup = new ConcurrentHashMap<>();
+    private final HeaderTable byHeader = new HeaderTable();
     private final RateLimitedLog log;
     private volatile boolean isClosed;
 
@@ -27,28 +27,41 @@ final class Receivers {
     static final class Subscription {
         private final String group;
         private final Receiver receiver;
+        private final byte[] header;
         private volatile boolean isEnded;
 
-        private Subscription(String group, Receiver receiver) {
+        Subscription(String group, Receiver receiver) {
             this.group = group;
             this.receiver = receiver;
+            header = WireFormat.header(group).toArray();
         }
 
         String group() {
             return group;
         }
-    }
 
-    void subscribe(String group, Receiver receiver) {
-        if (byHeader.putIfAbsent(WireFormat.header(group), new Subscription(group, receiver)) != null) {
-            throw new IllegalStateException("group " + group + " already has a receiver");
+        byte[] header() {
+            return header;
+        }
+
+        boolean hasHeader(byte[] body, int headerBytes) {
+            return Arrays.equals(header, 0, header.length, body, 0, headerBytes);
         }
     }
 
-    void unsubscribe(String group) {
-        Subscription removed = byHeader.remove(WireFormat.header(group));
+    synchronized void subscribe(String group, Receiver receiver) {
+        Subscription added = new Subscription(group, receiver);
+        if (byGroup.putIfAbsent(group, added) != null) {
+            throw new IllegalStateException("group " + group + " already has a receiver");
+        }
+        byHeader.add(added);
+    }
+
+    synchronized void unsubscribe(String group) {
+        Subscription removed = byGroup.remove(group);
         if (removed != null) {
             removed.isEnded = true;
+            byHeader.remove(removed);
         }
     }
 
@@ -59,13 +72,13 @@ final class Receivers {
 
     @Nullable
     Subscription find(String group) {
-        return byHeader.get(WireFormat.header(group));
+        return byGroup.get(group);
     }
 
-    /** Returns the subscription whose {@link WireFormat#header} fills the first bytes of the body, if there is one. */
+    /** Returns the subscription whose header fills the first bytes of the body. After null, look for the group. */
     @Nullable
     Subscription find(byte[] body, int headerBytes) {
-        return byHeader.get(Bytes.wrap(body, 0, headerBytes));
+        return byHeader.find(body, headerBytes);
     }
 
     /** What has become of a frame. */
@@ -108,9 +121,9 @@ final class Receivers {
     }
 
     private void tell(Predicate<String> groups, Consumer<Receiver> event) {
-        byHeader.forEach((header, subscription) -> {
-            if (!isClosed && groups.test(subscription.group)) {
-                guard(subscription.group, () -> event.accept(subscription.receiver));
+        byGroup.forEach((group, subscription) -> {
+            if (!isClosed && groups.test(group)) {
+                guard(group, () -> event.accept(subscription.receiver));
             }
         });
     }

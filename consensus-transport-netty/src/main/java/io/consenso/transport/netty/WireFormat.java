@@ -48,7 +48,7 @@ final class WireFormat {
     static final int HANDSHAKE_BYTES_MAX = 4096;
 
     /** The tag of {@code FrameHeader.group}: the number of the field, and a type that has a length. */
-    private static final byte GROUP_TAG = FrameHeader.GROUP_FIELD_NUMBER << 3 | 2;
+    private static final byte GROUP_TAG = (FrameHeader.GROUP_FIELD_NUMBER << 3) | 2;
 
     private static final Bytes HEARTBEAT = delimited(FrameHeader.getDefaultInstance());
     private static final Bytes PING =

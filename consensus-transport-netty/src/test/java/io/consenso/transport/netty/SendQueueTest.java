@@ -10,8 +10,10 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ class SendQueueTest {
     private static final int SHORT_BYTES = 20;
 
     private final CountsFlushes flushes = new CountsFlushes();
-    private final EmbeddedChannel channel = new EmbeddedChannel(flushes);
+    private final CountsWakeUps channel = new CountsWakeUps(flushes);
     private final Counters counters = new Counters();
     private final MemoryBudget budget = MemoryBudget.of(1 << 20);
     private final SendQueue outbox = new SendQueue(
@@ -52,6 +54,18 @@ class SendQueueTest {
         assertThat(releaseOutbound()).isEqualTo(5);
         assertThat(outbox.hasWritten()).isTrue();
         assertThat(outbox.hasWritten()).isFalse();
+    }
+
+    @Test
+    void aBurstOfShortFramesWakesTheEventLoopOnce() {
+        channel.wakeUps = 0;
+        for (int i = 0; i < 100; i++) {
+            outbox.send("g", SHORT);
+        }
+        assertThat(channel.wakeUps).isEqualTo(1);
+        channel.runPendingTasks();
+        assertThat(flushes.count).isEqualTo(1);
+        releaseOutbound();
     }
 
     @Test
@@ -147,6 +161,21 @@ class SendQueueTest {
             count++;
         }
         return count;
+    }
+
+    /** A sender asks for the event loop only to give it a task. */
+    private static final class CountsWakeUps extends EmbeddedChannel {
+        private int wakeUps;
+
+        CountsWakeUps(ChannelHandler handler) {
+            super(handler);
+        }
+
+        @Override
+        public EventLoop eventLoop() {
+            wakeUps++;
+            return super.eventLoop();
+        }
     }
 
     private static final class CountsFlushes extends ChannelOutboundHandlerAdapter {

@@ -63,7 +63,7 @@ class WireFormatProperties {
     Arbitrary<String> names() {
         return Arbitraries.oneOf(
                 Arbitraries.strings().all(),
-                Arbitraries.strings().withCharRange('\u007e', '\u0081').withChars('\ud800', '\udc00'),
+                Arbitraries.strings().withCharRange('~', '\u0081').withChars('\ud800', '\udc00'),
                 Arbitraries.strings().ascii().ofMinLength(122).ofMaxLength(131));
     }
 
