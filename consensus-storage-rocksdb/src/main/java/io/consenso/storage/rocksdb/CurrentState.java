@@ -30,10 +30,16 @@ final class CurrentState {
         private final @Nullable Bytes hardState;
         private volatile long last;
 
+        // Copies from the base. With many groups, each further object that a write reads is a miss of the CPU cache.
+        private final long floor;
+        private final long lastEpoch;
+
         Version(LogState base, @Nullable Bytes hardState, long last) {
             this.base = base;
             this.hardState = hardState;
             this.last = last;
+            floor = base.floor().index();
+            lastEpoch = base.runs().lastEpoch();
         }
 
         LogState upTo(long index) {
@@ -63,7 +69,7 @@ final class CurrentState {
     }
 
     private boolean isAppend(Log.Batch batch) {
-        long epoch = staged.base.runs().lastEpoch();
+        long epoch = staged.lastEpoch;
         List<Entry> entries = batch.entries();
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).index() != stagedLast + 1 + i || DamagedEntries.epochOf(entries.get(i)) != epoch) {
@@ -74,7 +80,7 @@ final class CurrentState {
     }
 
     long stagedFloor() {
-        return staged.base.floor().index();
+        return staged.floor;
     }
 
     void publish() {
@@ -96,6 +102,10 @@ final class CurrentState {
 
     LogPosition floor() {
         return published.base.floor();
+    }
+
+    long floorIndex() {
+        return published.floor;
     }
 
     long last() {

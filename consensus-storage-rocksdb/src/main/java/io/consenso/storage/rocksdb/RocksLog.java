@@ -141,6 +141,10 @@ final class RocksLog implements Log {
         return state.floor();
     }
 
+    long floorIndex() {
+        return state.floorIndex();
+    }
+
     @Override
     public long lastIndex() {
         return state.last();

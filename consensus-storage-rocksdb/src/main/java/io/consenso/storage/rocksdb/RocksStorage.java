@@ -410,7 +410,7 @@ public final class RocksStorage implements Storage {
                 RocksLog log = group(each.group()).log();
                 Log.Batch batch = each.batch();
                 if (!batch.isEmpty()) {
-                    long floor = Math.max(log.floor().index(), floors.getOrDefault(log, 0L));
+                    long floor = Math.max(log.floorIndex(), floors.getOrDefault(log, 0L));
                     requireAscending(log, floor, batch.entries());
                     if (batch.compactTo().isPresent()) {
                         floors.merge(log, batch.compactTo().get().index(), Math::max);
@@ -450,13 +450,7 @@ public final class RocksStorage implements Storage {
     /** Writes the changes to the journal, then makes them visible. */
     private void commit(List<GroupChange> changes) throws IOException {
         try {
-            List<GroupChange> all = new ArrayList<>(changes.size() + compacted.size());
-            for (RocksLog log : compacted) {
-                all.add(GroupChange.ofLog(
-                        log,
-                        new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(log.floor()))));
-            }
-            all.addAll(changes);
+            List<GroupChange> all = compacted.isEmpty() ? changes : afterFloors(changes);
             journal.append(all);
             mark.put(journal.sequence());
             table.apply(journal.sequence(), all);
@@ -466,6 +460,17 @@ public final class RocksStorage implements Storage {
         } catch (IOException | RuntimeException | Error e) {
             throw fail(e);
         }
+    }
+
+    /** Returns the compactions that are not in the journal, followed by the changes. */
+    private List<GroupChange> afterFloors(List<GroupChange> changes) {
+        List<GroupChange> all = new ArrayList<>(compacted.size() + changes.size());
+        for (RocksLog log : compacted) {
+            all.add(GroupChange.ofLog(
+                    log, new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(log.floor()))));
+        }
+        all.addAll(changes);
+        return all;
     }
 
     /**

@@ -36,6 +36,7 @@ final class CurrentStateTest {
             assertThat(content(current.get())).isEqualTo(content(published));
             assertThat(current.last()).isEqualTo(published.last());
             assertThat(current.floor()).isEqualTo(published.floor());
+            assertThat(current.floorIndex()).isEqualTo(published.floor().index());
             assertThat(current.hardState()).isEqualTo(published.hardState());
         }
         assertThat(appends).isBetween(100, 280);
