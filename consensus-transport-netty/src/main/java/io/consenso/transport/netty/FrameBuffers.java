@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameBuffers {
     /** Measured memory overhead of a queued buffer, in bytes: its objects and the rounding of the pool. */
-    private static final int BUFFER_COST_BYTES = 160;
+    static final int BUFFER_COST_BYTES = 160;
 
     private static final int SHARED_BYTES_MIN = 256;
     private static final int SHARED_BYTES_MAX = 16 << 10;

@@ -395,7 +395,7 @@ public final class NettyOptions {
             require(frameBytesMax >= 1 && frameBytesMax <= 1024 * MIB, "frameBytesMax is 1 to 1 GiB: " + frameBytesMax);
             require(
                     outboundBytesMax
-                            >= (long) frameBytesMax + WireFormat.OVERHEAD_BYTES_MAX + SendQueue.FRAME_COST_BYTES,
+                            >= (long) frameBytesMax + WireFormat.OVERHEAD_BYTES_MAX + FrameBuffers.BUFFER_COST_BYTES,
                     "outboundBytesMax leaves no room for one longest frame: " + outboundBytesMax);
             requireMillis(handshakeTimeout, "handshakeTimeout");
             requireMillis(reconnectMin, "reconnectMin");
