@@ -75,6 +75,9 @@ public final class ForwardedReads {
      * are probably lost.
      */
     public void expire(long askedBeforeNanos) {
+        if (asked.isEmpty()) {
+            return;
+        }
         Iterator<Asked> oldestFirst = asked.values().iterator();
         while (oldestFirst.hasNext()) {
             Asked oldest = oldestFirst.next();

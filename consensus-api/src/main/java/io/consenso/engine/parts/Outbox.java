@@ -7,23 +7,24 @@ import io.consenso.PeerId;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.engine.Ready.Send;
+import io.consenso.engine.parts.internal.ReusedLists;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * Collects what the next poll returns apart from log changes: messages, answers to reads, and refused proposals. Each
- * {@code take} method returns the collected items and removes them.
+ * {@code take} method returns the collected items as an immutable list and removes them.
  *
  * @param <M> the engine's message type
  */
 @Internal
 public final class Outbox<M> {
-    private List<Send<M>> now = new ArrayList<>();
-    private List<Send<M>> afterPersist = new ArrayList<>();
-    private List<ReadGrant> grants = new ArrayList<>();
-    private List<Long> readsRefused = new ArrayList<>();
-    private List<Long> proposalsRefused = new ArrayList<>();
+    private final ArrayList<Send<M>> now = new ArrayList<>();
+    private final ArrayList<Send<M>> afterPersist = new ArrayList<>();
+    private final ArrayList<ReadGrant> grants = new ArrayList<>();
+    private final ArrayList<Long> readsRefused = new ArrayList<>();
+    private final ArrayList<Long> proposalsRefused = new ArrayList<>();
 
     /** Creates an empty outbox. */
     public Outbox() {}
@@ -62,8 +63,9 @@ public final class Outbox<M> {
      * Moves all messages that wait for a write to those that may be sent at once. Called when no write is in progress.
      */
     public void releaseAfterPersist() {
-        now.addAll(afterPersist);
-        afterPersist.clear();
+        if (!afterPersist.isEmpty()) {
+            now.addAll(takeAfterPersist());
+        }
     }
 
     /** Returns whether the outbox contains granted reads, refused reads or refused proposals. */
@@ -73,40 +75,26 @@ public final class Outbox<M> {
 
     /** Returns the messages for {@link io.consenso.engine.Ready#sendNow()}. */
     public List<Send<M>> takeNow() {
-        List<Send<M>> taken = now;
-        now = renewed(taken);
-        return taken;
+        return ReusedLists.take(now);
     }
 
     /** Returns the messages for {@link io.consenso.engine.Ready#sendAfterPersist()}. */
     public List<Send<M>> takeAfterPersist() {
-        List<Send<M>> taken = afterPersist;
-        afterPersist = renewed(taken);
-        return taken;
+        return ReusedLists.take(afterPersist);
     }
 
     /** Returns the granted reads for {@link io.consenso.engine.Progress#reads()}. */
     public List<ReadGrant> takeGrants() {
-        List<ReadGrant> taken = grants;
-        grants = renewed(taken);
-        return taken;
+        return ReusedLists.take(grants);
     }
 
     /** Returns the read ids for {@link io.consenso.engine.Progress#readsRefused()}. */
     public List<Long> takeReadsRefused() {
-        List<Long> taken = readsRefused;
-        readsRefused = renewed(taken);
-        return taken;
+        return ReusedLists.take(readsRefused);
     }
 
     /** Returns the proposal ids for {@link io.consenso.engine.Progress#refused()}. */
     public List<Long> takeProposalsRefused() {
-        List<Long> taken = proposalsRefused;
-        proposalsRefused = renewed(taken);
-        return taken;
-    }
-
-    private static <T> List<T> renewed(List<T> taken) {
-        return taken.isEmpty() ? taken : new ArrayList<>();
+        return ReusedLists.take(proposalsRefused);
     }
 }

@@ -9,6 +9,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.engine.Ready.Send;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +72,17 @@ class OutboxTest {
         assertThat(outbox.hasAnswers()).isTrue();
         outbox.takeProposalsRefused();
         assertThat(outbox.hasAnswers()).isFalse();
+    }
+
+    @Test
+    void takenListsOfAnyLengthNeedNoCopy() {
+        List<Long> ids = new ArrayList<>();
+        for (long id = 0; id < 100; id++) {
+            outbox.refuseReads(ids);
+            List<Long> taken = outbox.takeReadsRefused();
+            assertThat(List.copyOf(taken)).isSameAs(taken).isEqualTo(ids);
+            ids.add(id);
+        }
     }
 
     @Test
