@@ -327,9 +327,9 @@ final class Node {
     }
 
     void persisted(long batch) {
-        InvariantViolation.check(
-                durableBatch < batch && batch <= lastBatch,
-                () -> "batch " + batch + " persisted after " + durableBatch + " of " + lastBatch);
+        if (batch <= durableBatch || batch > lastBatch) {
+            throw new InvariantViolation("batch " + batch + " persisted after " + durableBatch + " of " + lastBatch);
+        }
         durableBatch = batch;
         if (batch >= nextDurableChosenBatch) {
             durableChosen = Math.max(durableChosen, nextDurableChosen);

@@ -9,7 +9,7 @@ import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.parts.ForwardedReads;
 import io.consenso.spi.Entry;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.OptionalLong;
 
 /**
  * Accepts log entries from the leader (3.5). If it does not hear from a leader for an election timeout, the replica
@@ -20,7 +20,7 @@ final class Follower extends RaftRole {
 
     private final ForwardedReads reads;
     private final long timeoutNanos;
-    private @Nullable PeerId leader;
+    private Optional<PeerId> leader = Optional.empty();
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
@@ -47,7 +47,7 @@ final class Follower extends RaftRole {
 
     @Override
     Role role() {
-        if (node().isWitness(node().self())) {
+        if (node().memberships().isSelfWitness()) {
             return Role.WITNESS;
         }
         return node().memberships().mayCampaign() ? Role.FOLLOWER : Role.LEARNER;
@@ -55,7 +55,7 @@ final class Follower extends RaftRole {
 
     @Override
     Optional<PeerId> leader() {
-        return Optional.ofNullable(leader);
+        return leader;
     }
 
     @Override
@@ -71,10 +71,11 @@ final class Follower extends RaftRole {
 
     /** Records a message from the leader of this term and restarts the election timer. */
     void onLeaderContact(PeerId from) {
-        InvariantViolation.check(
-                leader == null || leader.equals(from),
-                () -> "two leaders in term " + node().term() + ": " + leader + " and " + from);
-        leader = from;
+        if (leader.isEmpty()) {
+            leader = Optional.of(from);
+        } else if (!leader.get().equals(from)) {
+            throw new InvariantViolation("two leaders in term " + node().term() + ": " + leader.get() + " and " + from);
+        }
         isLeaderHeard = true;
         heardAt = node().now();
         restartElectionTimer();
@@ -92,7 +93,7 @@ final class Follower extends RaftRole {
      */
     @Override
     void disconnected(PeerId peer) {
-        if (peer.equals(leader) && isLeaderHeard) {
+        if (leader.equals(Optional.of(peer)) && isLeaderHeard) {
             isLeaderHeard = false;
             // A new leader could not commit before the end of the lease, and the old one may return until then.
             long usefulAt = node().extendedAt() + node().options().leaseTerms().grantNanos() * 3 / 4;
@@ -122,7 +123,7 @@ final class Follower extends RaftRole {
 
     @Override
     void read(long readId) {
-        if (leader == null) {
+        if (leader.isEmpty()) {
             super.read(readId);
         } else {
             reads.add(readId);
@@ -142,16 +143,17 @@ final class Follower extends RaftRole {
     /** Acknowledges all appends since the last poll with one message, and forwards the waiting reads to the leader. */
     @Override
     void beforePoll() {
-        if (leader == null) {
+        if (leader.isEmpty()) {
             return;
         }
         if (acceptedTo != NOTHING) {
-            node().sendAfterPersist(leader, new Message.AppendAccepted(node().term(), acceptedTo));
+            node().sendAfterPersist(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));
             acceptedTo = NOTHING;
         }
-        PeerId to = leader;
-        reads.forward(node().now())
-                .ifPresent(request -> node().send(to, new Message.ReadIndexRequest(node().term(), request)));
+        OptionalLong request = reads.forward(node().now());
+        if (request.isPresent()) {
+            node().send(leader.get(), new Message.ReadIndexRequest(node().term(), request.getAsLong()));
+        }
     }
 
     @Override
@@ -191,9 +193,9 @@ final class Follower extends RaftRole {
     private void appendIfMissing(Entry entry) {
         RaftLog log = node().log();
         if (entry.index() <= node().commitIndex()) {
-            InvariantViolation.check(
-                    entry.index() <= log.floor().index() || log.contains(entry.index(), entry.epoch()),
-                    "the leader sent a different entry for the committed index " + entry.index());
+            if (entry.index() > log.floor().index() && !log.contains(entry.index(), entry.epoch())) {
+                throw new InvariantViolation("the leader sent a different entry for the committed index " + entry.index());
+            }
             return;
         }
         if (log.contains(entry.index(), entry.epoch())) {

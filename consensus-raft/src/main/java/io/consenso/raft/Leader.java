@@ -32,7 +32,13 @@ final class Leader extends RaftRole {
     private final ReadRounds reads;
     private final Window uncommitted = new Window();
     private final long noopIndex;
+    private final Optional<PeerId> self;
     private Quorum readQuorum;
+
+    /** A majority of {@code heardQuorum} has answered at {@code heardAt} or later. */
+    private @Nullable Quorum heardQuorum;
+
+    private long heardAt;
     private long heartbeatAt;
     private @Nullable PeerProgress successor;
     private boolean isSuccessorTold;
@@ -44,6 +50,7 @@ final class Leader extends RaftRole {
      */
     Leader(Node node, boolean isSuccessor) {
         super(node);
+        self = Optional.of(node.self());
         replication = new Replication(node);
         reconfiguration = new Reconfiguration(node, replication);
         lease = new ReadLease(node.options().leaseTerms(), node::now);
@@ -62,12 +69,12 @@ final class Leader extends RaftRole {
 
     @Override
     Optional<PeerId> leader() {
-        return Optional.of(node().self());
+        return self;
     }
 
     @Override
     Optional<PeerId> successor() {
-        return Optional.ofNullable(successor).map(PeerProgress::peer);
+        return successor == null ? Optional.empty() : Optional.of(successor.peer());
     }
 
     @Override
@@ -95,7 +102,10 @@ final class Leader extends RaftRole {
             return false;
         }
         long timeout = node().electionTimeoutNanos();
-        long heardAt = replication.majorityReached(PeerProgress::heardAt, node().now());
+        if (node().now() - heardAt >= timeout || !node().quorum().equals(heardQuorum)) {
+            heardQuorum = node().quorum();
+            heardAt = replication.majorityReached(PeerProgress::heardAt, node().now());
+        }
         return sinceLastTickNanos > timeout || node().now() - heardAt >= timeout;
     }
 

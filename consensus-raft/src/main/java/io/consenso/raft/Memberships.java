@@ -28,6 +28,7 @@ final class Memberships {
     private Membership newest;
     private Quorum quorum;
     private boolean mayCampaign;
+    private boolean isSelfWitness;
 
     /**
      * Starts with the membership of the newest snapshot, or of the new group.
@@ -41,6 +42,7 @@ final class Memberships {
         newest = committed;
         quorum = quorumOf(committed);
         mayCampaign = mayCampaignIn(committed);
+        isSelfWitness = isWitness(self);
     }
 
     private Quorum quorumOf(Membership membership) {
@@ -81,6 +83,11 @@ final class Memberships {
             }
         }
         return false;
+    }
+
+    /** Returns {@link #isWitness} for this replica, which every poll needs. */
+    boolean isSelfWitness() {
+        return isSelfWitness;
     }
 
     /**
@@ -154,6 +161,7 @@ final class Memberships {
             quorum = quorumOf(last);
         }
         mayCampaign = reported.isEmpty() && byIndex.values().stream().anyMatch(this::mayCampaignIn);
+        isSelfWitness = isWitness(self);
     }
 
     /** A witness never campaigns, because it could not send the commands to the others. */

@@ -124,7 +124,8 @@ sealed interface Message {
      */
     record Heartbeat(long term, long commit, long round) implements FromLeader {
         public Heartbeat {
-            requireNotNegative(term, commit, round);
+            requireNotNegative(term, commit);
+            requireNotNegative(round);
         }
     }
 
@@ -208,11 +209,13 @@ sealed interface Message {
         }
     }
 
-    private static void requireNotNegative(long... values) {
-        for (long value : values) {
-            if (value < 0) {
-                throw new IllegalArgumentException("negative: " + value);
-            }
+    private static void requireNotNegative(long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("negative: " + value);
         }
+    }
+
+    private static void requireNotNegative(long term, long value) {
+        requireNotNegative(Math.min(term, value));
     }
 }

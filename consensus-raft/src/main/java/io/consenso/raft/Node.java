@@ -169,10 +169,10 @@ final class Node {
     /** Raises the commit index to {@code index}. A lower index has no effect. */
     void commitTo(long index) {
         if (index > commitIndex) {
-            InvariantViolation.check(
-                    index <= log.lastIndex(),
-                    () -> "the commit index is " + index + ", but the log ends at " + log.lastIndex()
+            if (index > log.lastIndex()) {
+                throw new InvariantViolation("the commit index is " + index + ", but the log ends at " + log.lastIndex()
                             + ": it has lost entries that this replica acknowledged");
+            }
             commitIndex = index;
             memberships.committedTo(index);
         }
@@ -237,9 +237,9 @@ final class Node {
     }
 
     void persisted(long batch) {
-        InvariantViolation.check(
-                durableBatch < batch && batch <= lastBatch,
-                () -> "batch " + batch + " persisted after " + durableBatch + " of " + lastBatch);
+        if (batch <= durableBatch || batch > lastBatch) {
+            throw new InvariantViolation("batch " + batch + " persisted after " + durableBatch + " of " + lastBatch);
+        }
         durableBatch = batch;
         log.persisted(batch);
     }

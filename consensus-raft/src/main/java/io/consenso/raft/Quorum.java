@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Decides which voters are a majority. While a change of the members is joint, it needs a majority of both sets (4.3). */
 final class Quorum {
-    private final List<SortedSet<PeerId>> voterSets;
+    private final List<List<PeerId>> voterSets;
     private final List<PeerId> others;
     private final boolean isVoter;
 
@@ -22,11 +22,12 @@ final class Quorum {
      * @param isMember whether the membership contains this replica, and not only its name
      */
     Quorum(PeerId self, boolean isMember, Membership membership) {
-        voterSets = membership
+        List<SortedSet<PeerId>> sets = membership
                 .change()
                 .filter(Change::isDecided)
                 .map(change -> List.of(membership.voters(), change.voters()))
                 .orElse(List.of(membership.voters()));
+        voterSets = sets.stream().map(List::copyOf).toList();
         Set<PeerId> all = new TreeSet<>();
         voterSets.forEach(all::addAll);
         isVoter = all.remove(self) && isMember;
@@ -34,7 +35,7 @@ final class Quorum {
     }
 
     /** Returns the sets of voters of which a majority each must agree: one, or two during a joint change. */
-    List<SortedSet<PeerId>> voterSets() {
+    List<List<PeerId>> voterSets() {
         return voterSets;
     }
 
@@ -50,7 +51,7 @@ final class Quorum {
 
     /** Returns whether the peers that fulfil the condition are a majority. */
     boolean isMajority(Predicate<PeerId> peers) {
-        return voterSets.stream().allMatch(voters -> isMajority(voters, peers));
+        return voterSets.stream().allMatch(voters -> isMajority(Set.copyOf(voters), peers));
     }
 
     /** Returns whether more than half of the voters fulfil the condition. */

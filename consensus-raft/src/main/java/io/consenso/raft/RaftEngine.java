@@ -158,8 +158,9 @@ final class RaftEngine implements Engine<Message> {
      * impossible (3.6.3, election safety).
      */
     private Follower follow(PeerId leader) {
-        InvariantViolation.check(
-                !(role instanceof Leader), () -> "two leaders in term " + node.term() + ": this replica and " + leader);
+        if (role instanceof Leader) {
+            throw new InvariantViolation("two leaders in term " + node.term() + ": this replica and " + leader);
+        }
         Follower follower = role instanceof Follower current ? current : new Follower(node);
         if (follower != role) {
             become(follower);

@@ -5,10 +5,11 @@ package io.consenso.raft;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.parts.internal.LongPairs;
+import io.consenso.engine.parts.internal.ReusedLists;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,15 +31,14 @@ final class RaftLog {
     /** All entries from here to the end have the last term. Most calls of {@link #termAt} therefore need no read. */
     private long lastTermStart;
 
-    private List<Entry> fresh = new ArrayList<>();
+    private final ArrayList<Entry> fresh = new ArrayList<>();
     private OptionalLong truncateFrom = OptionalLong.empty();
     private Optional<LogPosition> compactTo = Optional.empty();
 
-    private ArrayDeque<Write> writes = new ArrayDeque<>();
-    private long durableIndex;
+    /** The writes in progress: the number of each batch, and the index up to which the log is durable after it. */
+    private final LongPairs writes = new LongPairs();
 
-    /** A write in progress. When it is done, the log is durable up to {@code lastIndex}. */
-    private record Write(long batch, long lastIndex) {}
+    private long durableIndex;
 
     /** Creates a log from the stored one, which is durable. */
     RaftLog(LogView stored) {
@@ -86,9 +86,9 @@ final class RaftLog {
 
     /** Returns the term of an entry or of the floor. Throws {@link InvariantViolation} if the log has no such entry. */
     long termAt(long index) {
-        InvariantViolation.check(
-                floor.index() <= index && index <= lastIndex,
-                () -> "no entry at " + index + " in a log from " + floor.index() + " to " + lastIndex);
+        if (index < floor.index() || index > lastIndex) {
+            throw new InvariantViolation("no entry at " + index + " in a log from " + floor.index() + " to " + lastIndex);
+        }
         if (index == floor.index()) {
             return floor.epoch();
         }
@@ -148,11 +148,16 @@ final class RaftLog {
     }
 
     private List<Entry> entriesFrom(long from, long storedUntil, long bytesMax) {
-        InvariantViolation.check(from > floor.index(), () -> "entry " + from + " is compacted");
+        if (from <= floor.index()) {
+            throw new InvariantViolation("entry " + from + " is compacted");
+        }
         if (from > lastIndex) {
             return List.of();
         }
         long freshFirst = storedLast() + 1;
+        if (from >= freshFirst && from == lastIndex) {
+            return List.of(fresh.get(fresh.size() - 1));
+        }
         if (from >= freshFirst) {
             return takeWithin(bytesMax, fresh.subList((int) (from - freshFirst), fresh.size()), List.of());
         }
@@ -187,9 +192,9 @@ final class RaftLog {
     }
 
     void append(Entry entry) {
-        InvariantViolation.check(
-                entry.index() == lastIndex + 1 && entry.epoch() >= lastTerm,
-                () -> "entry " + entry.index() + " of term " + entry.epoch() + " cannot follow " + last());
+        if (entry.index() != lastIndex + 1 || entry.epoch() < lastTerm) {
+            throw new InvariantViolation("entry " + entry.index() + " of term " + entry.epoch() + " cannot follow " + last());
+        }
         if (entry.epoch() != lastTerm) {
             lastTerm = entry.epoch();
             lastTermStart = entry.index();
@@ -218,11 +223,9 @@ final class RaftLog {
     }
 
     private void capWritesAt(long index) {
-        ArrayDeque<Write> cut = new ArrayDeque<>(writes.size());
-        for (Write write : writes) {
-            cut.add(new Write(write.batch(), Math.min(write.lastIndex(), index)));
+        for (int i = 0; i < writes.size(); i++) {
+            writes.setRight(i, Math.min(writes.right(i), index));
         }
-        writes = cut;
     }
 
     private void markTruncated(long index) {
@@ -263,25 +266,26 @@ final class RaftLog {
         if (hardState.isEmpty() && fresh.isEmpty() && truncateFrom.isEmpty() && compactTo.isEmpty()) {
             return Log.Batch.EMPTY;
         }
-        Log.Batch batch = new Log.Batch(hardState, truncateFrom, fresh, compactTo);
-        fresh = new ArrayList<>();
-        truncateFrom = OptionalLong.empty();
-        compactTo = Optional.empty();
+        Log.Batch batch = new Log.Batch(hardState, truncateFrom, ReusedLists.take(fresh), compactTo);
+        if (truncateFrom.isPresent() || compactTo.isPresent()) {
+            truncateFrom = OptionalLong.empty();
+            compactTo = Optional.empty();
+        }
         return batch;
     }
 
     /** Records that the current log is durable when this batch is written. */
     void written(long batch) {
-        writes.add(new Write(batch, lastIndex));
+        writes.add(batch, lastIndex);
     }
 
     void persisted(long batch) {
-        while (!writes.isEmpty() && writes.element().batch() <= batch) {
-            durableIndex = Math.max(durableIndex, writes.remove().lastIndex());
+        while (!writes.isEmpty() && writes.left(0) <= batch) {
+            durableIndex = Math.max(durableIndex, writes.removeFirst());
         }
-        InvariantViolation.check(
-                durableIndex <= lastIndex,
-                () -> "the log is durable up to " + durableIndex + ", but ends at " + lastIndex);
+        if (durableIndex > lastIndex) {
+            throw new InvariantViolation("the log is durable up to " + durableIndex + ", but ends at " + lastIndex);
+        }
     }
 
     /** Returns the last index that the {@link LogView} contains and that is not truncated. */

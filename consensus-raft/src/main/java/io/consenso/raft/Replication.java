@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /** Replicates the leader's log to all peers (3.5). */
@@ -23,6 +22,9 @@ final class Replication {
     private final Map<PeerId, PeerProgress> peers = new LinkedHashMap<>();
 
     private final WitnessFeed witnesses;
+
+    /** Room for {@link #majorityReached} to sort the values of the voters. */
+    private long[] values = new long[0];
 
     /** When a member without a vote may receive its next entries, if one waits for that. */
     private long wakeAtNanos = Long.MAX_VALUE;
@@ -97,17 +99,19 @@ final class Replication {
     /** Returns the highest value that a majority of the voters has reached. */
     long majorityReached(ToLongFunction<PeerProgress> value, long own) {
         long reached = Long.MAX_VALUE;
-        for (Set<PeerId> voters : node.quorum().voterSets()) {
+        for (List<PeerId> voters : node.quorum().voterSets()) {
             reached = Math.min(reached, majorityReached(voters, value, own));
         }
         return reached;
     }
 
-    private long majorityReached(Set<PeerId> voters, ToLongFunction<PeerProgress> value, long own) {
-        long[] values = new long[voters.size()];
-        int i = 0;
-        for (PeerId voter : voters) {
-            values[i++] = voter.equals(node.self()) ? own : value.applyAsLong(peer(voter));
+    private long majorityReached(List<PeerId> voters, ToLongFunction<PeerProgress> value, long own) {
+        if (values.length != voters.size()) {
+            values = new long[voters.size()];
+        }
+        for (int i = 0; i < values.length; i++) {
+            PeerId voter = voters.get(i);
+            values[i] = voter.equals(node.self()) ? own : value.applyAsLong(peer(voter));
         }
         Arrays.sort(values);
         return values[(values.length - 1) / 2];
@@ -236,10 +240,10 @@ final class Replication {
         if (peer == null) {
             return false;
         }
-        InvariantViolation.check(
-                index <= node.log().lastIndex(),
-                () -> from + " acknowledges " + index + ", but the log ends at "
+        if (index > node.log().lastIndex()) {
+            throw new InvariantViolation(from + " acknowledges " + index + ", but the log ends at "
                         + node.log().lastIndex());
+        }
         return peer.accepted(index, node.log().floor().index() + 1, node.now());
     }
 

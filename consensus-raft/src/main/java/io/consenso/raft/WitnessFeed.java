@@ -7,7 +7,6 @@ import io.consenso.engine.parts.OldEntries;
 import io.consenso.engine.parts.WitnessPace;
 import io.consenso.spi.Entry;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -55,7 +54,7 @@ final class WitnessFeed {
         long everywhere = Long.MAX_VALUE;
         long anywhere = 0;
         List<PeerId> withData = node.quorum().voterSets().stream()
-                .flatMap(Set::stream)
+                .flatMap(List::stream)
                 .filter(voter -> !node.isWitness(voter))
                 .toList();
         for (PeerId voter : withData) {

@@ -90,8 +90,8 @@ final class MembershipMutants {
                         "joint-commit-by-old-voters",
                         "During a joint change, a majority of the new voters stores each entry, too (4.3).",
                         "raft/Replication",
-                        "for (Set<PeerId> voters : node.quorum().voterSets()) {",
-                        "for (Set<PeerId> voters : node.quorum().voterSets().subList(0, 1)) {",
+                        "for (List<PeerId> voters : node.quorum().voterSets()) {",
+                        "for (List<PeerId> voters : node.quorum().voterSets().subList(0, 1)) {",
                         "MembershipScenarioTest#r10_aJointChangeNeedsBothMajorities"),
                 mutant(
                         "members-used-when-committed",

@@ -369,8 +369,8 @@ final class RaftMutants {
                         "append-acknowledged-before-durable",
                         "An acknowledged entry is on disk (3.8).",
                         "Follower",
-                        "node().sendAfterPersist(leader, new Message.AppendAccepted(node().term(), acceptedTo));",
-                        "node().send(leader, new Message.AppendAccepted(node().term(), acceptedTo));"),
+                        "node().sendAfterPersist(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));",
+                        "node().send(leader.get(), new Message.AppendAccepted(node().term(), acceptedTo));"),
                 mutant(
                         "promise-overtakes-an-earlier-write",
                         "A reply without a write of its own waits for all earlier writes.",
