@@ -118,7 +118,10 @@ public interface Engine<M> {
      */
     void fetchFailed(Progress.Fetch fetch);
 
-    /** Returns what the runtime must do now, based on all inputs since the last call. */
+    /**
+     * Returns what the runtime must do now, based on all inputs since the last call. While nothing in {@link
+     * Ready#progress()} changes and it has no answers, an engine should return the same object, which is faster to compare.
+     */
     Ready<M> poll();
 
     /**

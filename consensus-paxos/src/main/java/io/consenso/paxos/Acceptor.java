@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.engine.parts.internal.LongPairs;
 import io.consenso.paxos.Message.Accept;
 import io.consenso.paxos.Message.Accepted;
 import io.consenso.paxos.Message.Balloted;
@@ -27,7 +28,9 @@ final class Acceptor {
     private final Learner learner;
     private long votedBallot;
     private Optional<PeerId> leader = Optional.empty();
-    private List<Slots> voted = new ArrayList<>();
+
+    /** The first and last slots of the ranges for which this replica has voted since the last poll. */
+    private final LongPairs voted = new LongPairs();
 
     /** The batch for which the last report of votes waits. */
     private long reportBatch;
@@ -130,7 +133,9 @@ final class Acceptor {
 
     /** Phase 2b: accepts the entries. This also promises their ballot. */
     void onAccept(PeerId from, Accept accept) {
-        leader = Optional.of(from);
+        if (leader.isEmpty() || !leader.get().equals(from)) {
+            leader = Optional.of(from);
+        }
         node.promise(accept.ballot());
         for (Entry entry : accept.entries()) {
             vote(entry);
@@ -152,10 +157,10 @@ final class Acceptor {
             votedBallot = entry.epoch();
         }
         int end = voted.size() - 1;
-        if (end >= 0 && voted.get(end).last() + 1 == slot) {
-            voted.set(end, new Slots(voted.get(end).first(), slot));
+        if (end >= 0 && voted.right(end) + 1 == slot) {
+            voted.setRight(end, slot);
         } else {
-            voted.add(new Slots(slot, slot));
+            voted.add(slot, slot);
         }
     }
 
@@ -188,8 +193,19 @@ final class Acceptor {
         if (votedBallot == node.promised()) {
             // A repeated proposal writes no record.
             node.storeChosen();
-            node.sendAfterPersist(leader.orElseThrow(), new Accepted(votedBallot, node.chosen(), voted));
+            node.sendAfterPersist(leader.orElseThrow(), new Accepted(votedBallot, node.chosen(), votedSlots()));
         }
-        voted = new ArrayList<>();
+        voted.clear();
+    }
+
+    private List<Slots> votedSlots() {
+        if (voted.size() == 1) {
+            return List.of(new Slots(voted.left(0), voted.right(0)));
+        }
+        List<Slots> ranges = new ArrayList<>(voted.size());
+        for (int i = 0; i < voted.size(); i++) {
+            ranges.add(new Slots(voted.left(i), voted.right(i)));
+        }
+        return ranges;
     }
 }

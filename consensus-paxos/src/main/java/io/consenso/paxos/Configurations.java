@@ -39,6 +39,7 @@ final class Configurations {
     private Set<PeerId> removed = Set.of();
     private final Set<PeerId> removedWitnesses = new HashSet<>();
     private long removedUntil;
+    private boolean hasWitnesses;
 
     /**
      * @param isMember returns whether a membership contains this replica, and not only its name
@@ -92,6 +93,7 @@ final class Configurations {
         stable = new WindowQuorums(self, isIn, List.of(latest));
         transition = new WindowQuorums(self, isIn, List.of(old, latest));
         mayCampaign = transition.isVoter() && !changed.isWitness(self);
+        hasWitnesses = !removedWitnesses.isEmpty() || changed.members().keySet().stream().anyMatch(changed::isWitness);
         listOthers();
     }
 
@@ -136,7 +138,12 @@ final class Configurations {
 
     /** Returns whether the peer votes but stores no commands, or did so before it was removed. */
     boolean isWitness(PeerId peer) {
-        return membership.contains(peer) ? membership.isWitness(peer) : removedWitnesses.contains(peer);
+        return hasWitnesses && (membership.contains(peer) ? membership.isWitness(peer) : removedWitnesses.contains(peer));
+    }
+
+    /** Returns false if {@link #isWitness} is false for every peer. */
+    boolean hasWitnesses() {
+        return hasWitnesses;
     }
 
     /** Returns the number of this replica, or 0 if it has never been a member. */

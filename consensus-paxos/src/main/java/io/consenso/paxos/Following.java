@@ -6,7 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.parts.ForwardedReads;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.OptionalLong;
 
 /**
  * Follows a leader and proposes nothing. If it does not hear from a leader for an election timeout, the replica starts
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Following extends Phase {
     private final ForwardedReads reads;
-    private @Nullable PeerId leader;
+    private Optional<PeerId> leader = Optional.empty();
     private boolean isLeaderHeard;
     private long heardAt;
     private long deadline;
@@ -47,13 +47,17 @@ final class Following extends Phase {
 
     @Override
     Optional<PeerId> leader() {
-        return Optional.ofNullable(leader);
+        return leader;
+    }
+
+    private boolean isLeader(PeerId peer) {
+        return leader.isPresent() && leader.get().equals(peer);
     }
 
     @Override
     boolean hasLiveLeaderOtherThan(PeerId asking) {
         return node().leaseGrant().excludes(asking, node().now())
-                || (isLeaderHeard && !asking.equals(leader) && node().now() - heardAt < node().electionTimeoutNanos());
+                || (isLeaderHeard && !isLeader(asking) && node().now() - heardAt < node().electionTimeoutNanos());
     }
 
     /** Returns the end of the election timeout, or of the leader's lease if that is later. */
@@ -64,9 +68,9 @@ final class Following extends Phase {
 
     /** Records a message from the leader whose ballot is promised here, and restarts the election timer. */
     void onLeaderContact(PeerId from) {
-        if (!from.equals(leader)) {
+        if (!isLeader(from)) {
             reads.refuseAll();
-            leader = from;
+            leader = Optional.of(from);
         }
         isLeaderHeard = true;
         heardAt = node().now();
@@ -80,7 +84,7 @@ final class Following extends Phase {
 
     /** Forgets the leader, because this replica has promised a higher ballot. */
     void forgetLeader() {
-        leader = null;
+        leader = Optional.empty();
         isLeaderHeard = false;
         reads.refuseAll();
     }
@@ -91,7 +95,7 @@ final class Following extends Phase {
      */
     @Override
     void disconnected(PeerId peer) {
-        if (peer.equals(leader) && isLeaderHeard) {
+        if (isLeader(peer) && isLeaderHeard) {
             isLeaderHeard = false;
             deadline = Math.min(
                     deadline, node().mayLead() ? node().now() + node().delays().earlyNanos() : deadline);
@@ -104,7 +108,7 @@ final class Following extends Phase {
 
     @Override
     void read(long readId) {
-        if (leader == null) {
+        if (leader.isEmpty()) {
             super.read(readId);
         } else {
             reads.add(readId);
@@ -123,9 +127,12 @@ final class Following extends Phase {
 
     @Override
     void beforePoll() {
-        if (leader != null) {
-            PeerId to = leader;
-            reads.forward(node().now()).ifPresent(request -> node().send(to, new Message.ReadIndexRequest(request)));
+        if (leader.isEmpty()) {
+            return;
+        }
+        OptionalLong request = reads.forward(node().now());
+        if (request.isPresent()) {
+            node().send(leader.get(), new Message.ReadIndexRequest(request.getAsLong()));
         }
     }
 

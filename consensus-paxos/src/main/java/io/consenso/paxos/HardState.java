@@ -23,10 +23,10 @@ record HardState(long promised, long watermark, int incarnation) {
     static final HardState INITIAL = new HardState(Ballot.ZERO, 0, 0);
 
     HardState {
-        InvariantViolation.check(
-                promised >= Ballot.ZERO && watermark >= 0 && incarnation >= 0 && incarnation < Ballot.INCARNATIONS,
-                () -> "invalid acceptor state: promised " + promised + ", watermark " + watermark + ", incarnation "
+        if (promised < Ballot.ZERO || watermark < 0 || incarnation < 0 || incarnation >= Ballot.INCARNATIONS) {
+            throw new InvariantViolation("invalid acceptor state: promised " + promised + ", watermark " + watermark + ", incarnation "
                         + incarnation);
+        }
     }
 
     /** Needs no builder, because nearly every write contains a new watermark. */

@@ -7,10 +7,10 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.parts.ReadLease;
+import io.consenso.engine.parts.internal.LongPairs;
 import io.consenso.paxos.Message.Slots;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +21,7 @@ import java.util.TreeSet;
  * which earlier leaders may have proposed. Then it proposes commands, in many slots at once, and counts the votes.
  */
 final class Leading extends Phase {
+    private final Optional<PeerId> self;
     private final Learner learner;
     private final Acceptor acceptor;
     private final Promises promises;
@@ -36,7 +37,9 @@ final class Leading extends Phase {
     /** Slots for which the promises are not enough, because votes are damaged. More promises may arrive. */
     private final TreeSet<Long> undecidable = new TreeSet<>();
 
-    private final ArrayDeque<OwnVote> ownVotes = new ArrayDeque<>();
+    /** The votes of this replica that are not durable yet: the number of the batch, and the slot. */
+    private final LongPairs ownVotes = new LongPairs();
+
     /**
      * The last slot in which an earlier leader may have proposed. This leader proposes in all slots up to here before
      * it accepts commands.
@@ -54,13 +57,12 @@ final class Leading extends Phase {
 
     private long lastProgressAt;
 
-    private record OwnVote(long batch, long slot) {}
-
     Leading(Node node, Learner learner, Acceptor acceptor, Promises promises) {
         super(node);
         this.learner = learner;
         this.acceptor = acceptor;
         this.promises = promises;
+        self = Optional.of(node.self());
         peers = new Peers(node);
         open = new OpenProposals(node);
         witnesses = new WitnessFeed(node, peers, open);
@@ -90,7 +92,7 @@ final class Leading extends Phase {
 
     @Override
     Optional<PeerId> leader() {
-        return Optional.of(node().self());
+        return self;
     }
 
     @Override
@@ -176,7 +178,7 @@ final class Leading extends Phase {
         return nextSlot > takeOverTo
                 && successor().isEmpty()
                 && isWithinWindow(nextSlot)
-                && node().quorumsAt(nextSlot).isQ1(promises.from());
+                && promises.satisfy(node().quorumsAt(nextSlot));
     }
 
     void proposeNext(Entry.Kind kind, Bytes payload) {
@@ -193,7 +195,7 @@ final class Leading extends Phase {
         Entry entry = new Entry(slot, ballot(), kind, payload);
         acceptor.voteForOwn(entry);
         open.add(entry);
-        ownVotes.add(new OwnVote(node().nextBatch(), slot));
+        ownVotes.add(node().nextBatch(), slot);
         replication.add(entry);
     }
 
@@ -215,8 +217,8 @@ final class Leading extends Phase {
 
     @Override
     void persisted() {
-        while (!ownVotes.isEmpty() && ownVotes.element().batch() <= node().durableBatch()) {
-            long slot = ownVotes.remove().slot();
+        while (!ownVotes.isEmpty() && ownVotes.left(0) <= node().durableBatch()) {
+            long slot = ownVotes.removeFirst();
             voted(node().self(), slot);
             vote(slot, node().self());
         }
@@ -398,7 +400,7 @@ final class Leading extends Phase {
 
     /** Returns whether enough voters of the next slots have promised. */
     private boolean hasPromises() {
-        return node().quorums().isQ1(promises.from());
+        return node().quorums().areSatisfiedBy(promises);
     }
 
     /**

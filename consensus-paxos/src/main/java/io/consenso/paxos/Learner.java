@@ -33,7 +33,7 @@ final class Learner {
     /** Chosen slots above the first slot that is not known to be chosen. */
     private final TreeSet<Long> ahead = new TreeSet<>();
 
-    private final Map<PeerId, Long> chosenAt = new HashMap<>();
+    private final Map<PeerId, Known> chosenAt = new HashMap<>();
     /** The highest value in {@code chosenAt} of a peer that can send the values, or 0. */
     private long chosenElsewhere;
 
@@ -63,6 +63,11 @@ final class Learner {
     /** Whether the peers treat this replica as a witness. It learns this before it learns the members. */
     private boolean receivesNoCommands;
 
+    /** The slot up to which a peer knows the chosen values. Mutable, because nearly every message raises it. */
+    private static final class Known {
+        long upTo;
+    }
+
     Learner(Node node) {
         this.node = node;
         window = new LearnWindow(node.options());
@@ -83,7 +88,9 @@ final class Learner {
 
     /** Records that the value of the record in the slot is chosen. */
     void chosen(long slot) {
-        if (slot > node.chosen()) {
+        if (slot == node.chosen() + 1) {
+            advanceFrom(slot);
+        } else if (slot > node.chosen()) {
             ahead.add(slot);
             advance();
         }
@@ -99,7 +106,9 @@ final class Learner {
             watermark = 0;
         }
         watermark = Math.max(watermark, upTo);
-        leader = Optional.of(from);
+        if (leader.isEmpty() || !leader.get().equals(from)) {
+            leader = Optional.of(from);
+        }
         knownAt(from, upTo);
         advance();
     }
@@ -109,22 +118,26 @@ final class Learner {
      * last slot that they have compacted, and a replica with a full disk could not fetch their snapshot.
      */
     void storeIfIdle() {
-        if (node.now() - progressAt >= node.options().heartbeatInterval().toNanos()
+        if (node.now() - progressAt >= node.heartbeatNanos()
                 && node.storedChosen() < node.chosen() - 1) {
             node.storeChosen();
         }
     }
 
     private void advance() {
-        long before = node.chosen();
-        long slot = before;
+        advanceFrom(node.chosen());
+    }
+
+    /** Raises the last chosen slot to this one, and over all chosen slots that follow it. */
+    private void advanceFrom(long chosen) {
+        long slot = chosen;
         while (isChosen(slot + 1)) {
             slot++;
         }
         while (!ahead.isEmpty() && ahead.first() <= slot) {
             ahead.pollFirst();
         }
-        if (slot > before) {
+        if (slot > node.chosen()) {
             node.setChosen(slot);
             moved();
         }
@@ -153,14 +166,19 @@ final class Learner {
     /** Records that the peer knows the chosen values up to a slot. */
     void knownAt(PeerId peer, long upTo) {
         if (upTo > knownAt(peer)) {
-            chosenAt.put(peer, upTo);
+            known(peer).upTo = upTo;
             chosenElsewhere = node.isWitness(peer) ? chosenElsewhere : Math.max(chosenElsewhere, upTo);
         }
     }
 
     /** Returns the slot up to which the peer is known to have the chosen values. */
     long knownAt(PeerId peer) {
-        return chosenAt.getOrDefault(peer, 0L);
+        Known known = chosenAt.get(peer);
+        return known == null ? 0 : known.upTo;
+    }
+
+    private Known known(PeerId peer) {
+        return chosenAt.computeIfAbsent(peer, added -> new Known());
     }
 
     /** Handles the loss of a peer's storage. The peer no longer knows any value and no longer has a snapshot. */
@@ -193,7 +211,9 @@ final class Learner {
             return;
         }
         if (chosenElsewhere <= node.chosen()) {
-            asked = Optional.empty();
+            if (asked.isPresent()) {
+                asked = Optional.empty();
+            }
             askAt = Long.MAX_VALUE;
             return;
         }
@@ -233,9 +253,9 @@ final class Learner {
 
     private long highestKnown() {
         long highest = 0;
-        for (Map.Entry<PeerId, Long> there : chosenAt.entrySet()) {
-            if (there.getValue() > highest && !node.isWitness(there.getKey())) {
-                highest = there.getValue();
+        for (Map.Entry<PeerId, Known> there : chosenAt.entrySet()) {
+            if (there.getValue().upTo > highest && !node.isWitness(there.getKey())) {
+                highest = there.getValue().upTo;
             }
         }
         return highest;
@@ -244,8 +264,7 @@ final class Learner {
     private void ask() {
         PeerId peer = nextPeerToAsk();
         long first = node.chosen() + 1;
-        long last = Math.min(
-                chosenAt.getOrDefault(peer, 0L), first + 2L * node.options().slotsMax() - 1);
+        long last = Math.min(knownAt(peer), first + 2L * node.options().slotsMax() - 1);
         long bytesMax = isPaced() ? Math.min(window.bytes(), pace.leftBytes()) : window.bytes();
         node.send(peer, new LearnRequest(first, last, runs(first, last), bytesMax));
         window.asked(node.now());
@@ -263,7 +282,7 @@ final class Learner {
             turns++;
         }
         List<PeerId> knowing = chosenAt.entrySet().stream()
-                .filter(peer -> peer.getValue() > node.chosen() && !node.isWitness(peer.getKey()))
+                .filter(peer -> peer.getValue().upTo > node.chosen() && !node.isWitness(peer.getKey()))
                 .map(Map.Entry::getKey)
                 .sorted(Comparator.comparing((PeerId peer) -> leader.equals(Optional.of(peer)))
                         .thenComparing(Comparator.naturalOrder()))
@@ -364,7 +383,7 @@ final class Learner {
     }
 
     private void heard(PeerId from, long chosenThere) {
-        chosenAt.put(from, chosenThere);
+        known(from).upTo = chosenThere;
         chosenElsewhere = highestKnown();
         if (isAsked(from)) {
             progressAt = node.now();
@@ -401,7 +420,7 @@ final class Learner {
             asked = Optional.empty();
             // The same peer may be next, and offer the same snapshot.
             askAt = Math.max(node.now(), askAfterFailureAt);
-            askAfterFailureAt = askAt + node.options().heartbeatInterval().toNanos();
+            askAfterFailureAt = askAt + node.heartbeatNanos();
         }
     }
 

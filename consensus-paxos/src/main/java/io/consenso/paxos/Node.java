@@ -34,7 +34,9 @@ final class Node {
     private final LeaseGrant leaseGrant;
 
     private Optional<SnapshotMeta> snapshot;
-    private HardState hardState;
+    private final int incarnation;
+    private long promised;
+    private long storedChosen;
     private boolean promiseChanged;
     private boolean isWatermarkDue;
     private long watermarkBatch;
@@ -62,7 +64,9 @@ final class Node {
         this.options = options;
         this.random = random;
         this.records = records;
-        this.hardState = hardState;
+        promised = hardState.promised();
+        storedChosen = hardState.watermark();
+        incarnation = hardState.incarnation();
         this.snapshot = snapshot;
         this.nowNanos = nowNanos;
         configurations = new Configurations(self, isMember, options, membership);
@@ -149,7 +153,7 @@ final class Node {
      */
     long newBallot() {
         long round = 1 + Math.max(Ballot.round(promised()), roundSeen);
-        return Ballot.of(round, configurations.ownNumber(), hardState.incarnation());
+        return Ballot.of(round, configurations.ownNumber(), incarnation);
     }
 
     /**
@@ -174,7 +178,7 @@ final class Node {
 
     /** Returns the highest promised ballot. This replica accepts nothing below it. */
     long promised() {
-        return hardState.promised();
+        return promised;
     }
 
     /** Promises to accept nothing below the ballot. */
@@ -186,7 +190,7 @@ final class Node {
                 ballot > promised(),
                 () -> "cannot change the promise from " + Ballot.toString(promised()) + " to "
                         + Ballot.toString(ballot));
-        hardState = new HardState(ballot, hardState.watermark(), hardState.incarnation());
+        promised = ballot;
         promiseChanged = true;
         promiseBatch = lastBatch + 1;
     }
@@ -201,9 +205,9 @@ final class Node {
     }
 
     void setChosen(long slot) {
-        InvariantViolation.check(
-                slot >= chosen && slot <= records.last(),
-                () -> "cannot change the last chosen slot from " + chosen + " to " + slot);
+        if (slot < chosen || slot > records.last()) {
+            throw new InvariantViolation("cannot change the last chosen slot from " + chosen + " to " + slot);
+        }
         for (Entry entry : records.memberships(chosen + 1, slot)) {
             setMembership(MembershipCodec.after(membership(), entry.payload()));
         }
@@ -217,12 +221,12 @@ final class Node {
 
     /** Returns the last chosen slot in the newest write. */
     long storedChosen() {
-        return hardState.watermark();
+        return storedChosen;
     }
 
     /** Makes the next write store the last chosen slot, even if it contains nothing else. */
     void storeChosen() {
-        isWatermarkDue |= hardState.watermark() < chosen;
+        isWatermarkDue |= storedChosen < chosen;
     }
 
     /**
@@ -302,10 +306,10 @@ final class Node {
      */
     Log.Batch drainWrite() {
         Optional<Bytes> state = Optional.empty();
-        if (promiseChanged || isWatermarkDue || (records.isChanged() && hardState.watermark() < chosen)) {
+        if (promiseChanged || isWatermarkDue || (records.isChanged() && storedChosen < chosen)) {
             // After a start with a damaged record, the stored watermark can be above the slots that are chosen here.
-            hardState = new HardState(promised(), Math.max(chosen, hardState.watermark()), hardState.incarnation());
-            state = Optional.of(hardState.encode());
+            storedChosen = Math.max(chosen, storedChosen);
+            state = Optional.of(new HardState(promised, storedChosen, incarnation).encode());
             promiseChanged = false;
             isWatermarkDue = false;
         }

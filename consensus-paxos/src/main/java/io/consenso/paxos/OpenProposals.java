@@ -5,15 +5,13 @@ package io.consenso.paxos;
 import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the proposals of one leader that are not chosen yet, with their votes. */
 final class OpenProposals {
     private final Node node;
-    private final TreeMap<Long, Proposed> open = new TreeMap<>();
+    private final SlotMap<Proposed> open = new SlotMap<>();
     private long bytes;
 
     /** A proposed entry, the time of the proposal, and the voters that have accepted it. */
@@ -44,18 +42,17 @@ final class OpenProposals {
     }
 
     /** Returns the proposals in the order of their slots. */
-    Collection<Proposed> all() {
+    List<Proposed> all() {
         return open.values();
     }
 
     /** Returns the first slot with a proposal after this one, or 0 if there is none. */
     long slotAfter(long slot) {
-        Long next = open.higherKey(slot);
-        return next == null ? 0 : next;
+        return open.slotAfter(slot);
     }
 
     void add(Entry entry) {
-        open.put(entry.index(), new Proposed(entry, node.now(), new ArrayList<>()));
+        open.put(entry.index(), new Proposed(entry, node.now(), new ArrayList<>(node.quorumsAt(entry.index()).write())));
         bytes += entry.size();
     }
 
@@ -76,8 +73,8 @@ final class OpenProposals {
 
     /** Removes proposals for slots that are now known to be chosen. Their votes need no counting. */
     void removeChosen() {
-        while (!open.isEmpty() && open.firstKey() <= node.chosen()) {
-            bytes -= open.pollFirstEntry().getValue().entry().size();
+        for (long slot = open.slotAfter(0); slot != 0 && slot <= node.chosen(); slot = open.slotAfter(slot)) {
+            bytes -= open.remove(slot).entry().size();
         }
     }
 

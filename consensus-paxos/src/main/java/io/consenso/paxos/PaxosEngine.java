@@ -99,7 +99,9 @@ final class PaxosEngine implements Engine<Message> {
                 || acceptor.isLeased(from, message)) {
             return;
         }
-        stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+        if (message.ballot() > node.promised()) {
+            stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+        }
         proposer.onLeaderContact(from);
         if (message instanceof Message.Accept accept) {
             acceptor.onAccept(from, accept);

@@ -5,11 +5,17 @@ package io.consenso.paxos;
 import io.consenso.PeerId;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Holds what one leader knows about the other replicas, and about its own votes. */
 final class Peers {
     private final Node node;
     private final Map<PeerId, Peer> peers = new HashMap<>();
+
+    /** A write quorum of {@code heardQuorums} has answered at {@code quorumHeardAt} or later. */
+    private @Nullable WindowQuorums heardQuorums;
+
+    private long quorumHeardAt;
 
     /** The leader's state for one peer. */
     static final class Peer {
@@ -51,7 +57,12 @@ final class Peers {
 
     /** Returns the state of a peer. A peer that was unknown counts as heard now. */
     Peer get(PeerId id) {
-        return peers.computeIfAbsent(id, added -> new Peer(node.now(), node.heartbeatNanos()));
+        Peer peer = peers.get(id);
+        if (peer == null) {
+            peer = new Peer(node.now(), node.heartbeatNanos());
+            peers.put(id, peer);
+        }
+        return peer;
     }
 
     boolean contains(PeerId id) {
@@ -60,6 +71,7 @@ final class Peers {
 
     void forget(PeerId id) {
         peers.remove(id);
+        heardQuorums = null;
     }
 
     /** Returns when the peer has last answered. For this replica, returns the current time. */
@@ -76,7 +88,11 @@ final class Peers {
      * voters.
      */
     boolean isQuorumHeard(long withinNanos) {
-        return node.now() - node.quorums().reachedForWrites(this::heardAt) < withinNanos;
+        if (node.now() - quorumHeardAt >= withinNanos || !node.quorums().equals(heardQuorums)) {
+            heardQuorums = node.quorums();
+            quorumHeardAt = heardQuorums.reachedForWrites(this::heardAt);
+        }
+        return node.now() - quorumHeardAt < withinNanos;
     }
 
     /** Returns whether the voter has voted within this time. A voter whose disk hangs answers, but does not vote. */

@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the promises for one ballot. A promise arrives in parts. It counts only when its parts cover all slots from
@@ -32,6 +33,9 @@ final class Promises {
 
     private long last;
     private long chosen;
+
+    /** The last quorums for which the promises were enough. More promises cannot change that. */
+    private @Nullable Quorums satisfied;
 
     /** The parts that have arrived from one acceptor. */
     private static final class Pieces {
@@ -70,6 +74,14 @@ final class Promises {
     /** Returns the acceptors whose promises are complete. */
     Set<PeerId> from() {
         return complete;
+    }
+
+    /** Returns whether the complete promises are an election quorum. */
+    boolean satisfy(Quorums quorums) {
+        if (!quorums.equals(satisfied) && quorums.isQ1(complete)) {
+            satisfied = quorums;
+        }
+        return quorums.equals(satisfied);
     }
 
     /**
@@ -163,6 +175,7 @@ final class Promises {
     void forgotten(PeerId acceptor) {
         pieces.remove(acceptor);
         complete.remove(acceptor);
+        satisfied = null;
         faulty.remove(acceptor);
         omitted.remove(acceptor);
     }

@@ -97,6 +97,12 @@ final class QuorumReads {
             }
             node.otherVoters().forEach(voter -> node.send(voter, new ReadProbe(round.probe)));
         }
+        if (!rounds.isEmpty()) {
+            grantChosen();
+        }
+    }
+
+    private void grantChosen() {
         Iterator<Round> all = rounds.iterator();
         while (all.hasNext()) {
             Round round = all.next();

@@ -12,6 +12,7 @@ import io.consenso.spi.LogView;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -38,7 +39,7 @@ final class Records {
     /** All records that change the members, above the snapshot that was there at the start. */
     private final TreeMap<Long, Entry> memberships = new TreeMap<>();
 
-    private final TreeMap<Long, Entry> fresh = new TreeMap<>();
+    private final SlotMap<Entry> fresh = new SlotMap<>();
     private LogPosition floor;
     private long last;
     private Optional<LogPosition> compactTo = Optional.empty();
@@ -120,7 +121,7 @@ final class Records {
 
     /** Returns whether the vote in the slot can no longer be read. */
     boolean isFaulty(long slot) {
-        return !unreadable.isEmpty() && unreadable.contains(slot) && !fresh.containsKey(slot);
+        return !unreadable.isEmpty() && unreadable.contains(slot) && fresh.get(slot) == null;
     }
 
     /**
@@ -179,7 +180,9 @@ final class Records {
         }
         TreeMap<Long, Entry> merged = new TreeMap<>();
         there.forEach(entry -> merged.put(entry.index(), entry));
-        merged.putAll(fresh.subMap(first, true, to, true));
+        for (long slot = fresh.slotAfter(first - 1); slot != 0 && slot <= to; slot = fresh.slotAfter(slot)) {
+            merged.put(slot, Objects.requireNonNull(fresh.get(slot)));
+        }
         // The store may contain more records after the last one that fitted into the budget.
         boolean mayHaveMore = !there.isEmpty();
         List<Entry> taken = new ArrayList<>();
@@ -234,10 +237,10 @@ final class Records {
     void put(Entry entry) {
         boolean isFaulty = isFaulty(entry.index());
         long voted = votedAt(entry.index());
-        InvariantViolation.check(
-                entry.index() > floor.index() && (isFaulty ? entry.epoch() >= voted : entry.epoch() > voted),
-                () -> "a record of ballot " + Ballot.toString(entry.epoch()) + " in slot " + entry.index()
+        if (entry.index() <= floor.index() || (isFaulty ? entry.epoch() < voted : entry.epoch() <= voted)) {
+            throw new InvariantViolation("a record of ballot " + Ballot.toString(entry.epoch()) + " in slot " + entry.index()
                         + " cannot replace one of ballot " + Ballot.toString(voted) + ", the floor is " + floor);
+        }
         fresh.put(entry.index(), entry);
         noteKind(entry);
         last = Math.max(last, entry.index());
@@ -252,7 +255,7 @@ final class Records {
                 position.index() >= floor.index(), () -> "cannot compact to " + position + " a log from " + floor);
         floor = position;
         compactTo = Optional.of(position);
-        fresh.headMap(position.index(), true).clear();
+        fresh.removeUpTo(position.index());
         unreadable.headSet(position.index(), true).clear();
         memberships.headMap(position.index(), true).clear();
         last = Math.max(last, position.index());
@@ -267,12 +270,14 @@ final class Records {
         if (hardState.isEmpty() && fresh.isEmpty() && compactTo.isEmpty()) {
             return Log.Batch.EMPTY;
         }
-        Log.Batch batch = new Log.Batch(hardState, OptionalLong.empty(), List.copyOf(fresh.values()), compactTo);
+        Log.Batch batch = new Log.Batch(hardState, OptionalLong.empty(), fresh.values(), compactTo);
         if (!unreadable.isEmpty()) {
-            unreadable.removeAll(fresh.keySet());
+            batch.entries().forEach(entry -> unreadable.remove(entry.index()));
         }
         fresh.clear();
-        compactTo = Optional.empty();
+        if (compactTo.isPresent()) {
+            compactTo = Optional.empty();
+        }
         return batch;
     }
 }

@@ -6,9 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
 
 /** Sends the proposals, heartbeats and watermarks of one leader. */
 final class Replication {
@@ -18,7 +16,7 @@ final class Replication {
     private final WitnessFeed witnesses;
 
     /** Proposals to send at the next poll, by slot. A slot that was undecidable can be proposed after later slots. */
-    private final TreeMap<Long, Entry> fresh = new TreeMap<>();
+    private final SlotMap<Entry> fresh = new SlotMap<>();
 
     Replication(Node node, long ballot, Peers peers, WitnessFeed witnesses) {
         this.node = node;
@@ -36,8 +34,9 @@ final class Replication {
     /** Sends the new proposals to the voters with data, and to the witnesses those that they may have now. */
     void sendProposals() {
         if (!fresh.isEmpty()) {
-            propose(fresh.values(), node.chosen(), false);
-            witnesses.hold(fresh.values());
+            List<Entry> entries = fresh.values();
+            propose(entries, node.chosen(), false);
+            witnesses.hold(entries);
             fresh.clear();
         }
         List<Entry> released = witnesses.release();
@@ -46,11 +45,11 @@ final class Replication {
         }
     }
 
-    private void propose(Collection<Entry> entries, long watermark, boolean toWitnesses) {
+    private void propose(List<Entry> entries, long watermark, boolean toWitnesses) {
         List<Message.Accept> messages = accepts(entries, watermark);
         for (PeerId voter : node.otherVoters()) {
             if (node.isWitness(voter) == toWitnesses) {
-                messages.forEach(message -> node.send(voter, message));
+                send(voter, messages);
                 peers.get(voter).sentChosen = watermark;
             }
         }
@@ -58,15 +57,28 @@ final class Replication {
 
     /** Sends proposals to one voter again. */
     void sendAgain(PeerId voter, List<Entry> entries) {
-        accepts(entries, witnesses.watermarkFor(voter)).forEach(message -> node.send(voter, message));
+        send(voter, accepts(entries, witnesses.watermarkFor(voter)));
     }
 
-    private List<Message.Accept> accepts(Collection<Entry> entries, long watermark) {
+    private void send(PeerId voter, List<Message.Accept> messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            node.send(voter, messages.get(i));
+        }
+    }
+
+    private List<Message.Accept> accepts(List<Entry> entries, long watermark) {
+        if (entries.size() == 1) {
+            return List.of(accept(entries, watermark));
+        }
         List<Message.Accept> messages = new ArrayList<>(1);
         for (List<Entry> message : EntryLists.split(entries, node.options().entriesBytesMax())) {
-            messages.add(new Message.Accept(ballot, watermark, message));
+            messages.add(accept(message, watermark));
         }
         return messages;
+    }
+
+    private Message.Accept accept(List<Entry> message, long watermark) {
+        return new Message.Accept(ballot, watermark, message);
     }
 
     /** Sends a heartbeat with this round of reads to every peer. */

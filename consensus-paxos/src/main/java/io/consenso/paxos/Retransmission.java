@@ -45,7 +45,7 @@ final class Retransmission {
     void afterVotes(PeerId voter, List<Slots> votes) {
         Peer peer = peers.get(voter);
         long repeated = peer.repeatedTo;
-        if (votes.stream().anyMatch(slots -> slots.first() <= repeated && repeated <= slots.last())) {
+        if (repeated != 0 && votes.stream().anyMatch(slots -> slots.first() <= repeated && repeated <= slots.last())) {
             peer.repeatedTo = 0;
             repeatLost(voter);
         }

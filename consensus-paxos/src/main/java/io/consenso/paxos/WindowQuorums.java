@@ -49,6 +49,16 @@ final class WindowQuorums {
         return true;
     }
 
+    /** Does the same as {@link #isQ1} for the complete promises, without counting them again in every poll. */
+    boolean areSatisfiedBy(Promises promises) {
+        for (int i = 0; i < all.size(); i++) {
+            if (!promises.satisfy(all.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns whether no value can be chosen without one of these voters. */
     boolean meetsEveryQ2(Collection<PeerId> peers) {
         return all.stream().allMatch(quorums -> quorums.meetsEveryQ2(peers));

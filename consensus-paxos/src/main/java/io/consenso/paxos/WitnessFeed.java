@@ -8,7 +8,6 @@ import io.consenso.engine.parts.WitnessPace;
 import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -55,7 +54,7 @@ final class WitnessFeed {
     }
 
     /** Keeps proposals that were sent to the voters with data, until {@link #release} returns them. */
-    void hold(Collection<Entry> entries) {
+    void hold(List<Entry> entries) {
         if (hasWitnesses()) {
             entries.forEach(entry -> held.put(entry.index(), entry.forWitness()));
         }
@@ -140,6 +139,6 @@ final class WitnessFeed {
     }
 
     private boolean hasWitnesses() {
-        return node.otherVoters().stream().anyMatch(node::isWitness);
+        return node.configurations().hasWitnesses() && node.otherVoters().stream().anyMatch(node::isWitness);
     }
 }

@@ -19,6 +19,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
@@ -43,6 +44,15 @@ class PhaseTwoScenarioTest {
         assertThat(harness.chosen()).isZero();
         harness.receive(N2, accepted(harness.ballot(), 1));
         assertThat(harness.chosen()).isEqualTo(1);
+    }
+
+    @Test
+    void theProgressIsTheSameObjectUntilASlotIsChosen() {
+        EngineHarness harness = new EngineHarness().lead();
+        Progress before = harness.poll().progress();
+        harness.propose("a").pollAndPersist();
+        assertThat(harness.poll().progress()).isSameAs(before);
+        assertThat(harness.receive(N2, accepted(harness.ballot(), 1)).chosen()).isEqualTo(1);
     }
 
     /** Source: dancres/paxos, commit 6e6e3b2. */

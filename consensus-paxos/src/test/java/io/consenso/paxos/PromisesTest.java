@@ -43,6 +43,18 @@ class PromisesTest {
     }
 
     @Test
+    void promisesThatWereEnoughAreCountedAgainForOtherVotersAndAfterALoss() {
+        Quorums three = Quorums.of(EngineHarness.THREE, PaxosClusters.OPTIONS);
+        promises.add(EngineHarness.N1, piece(5, Long.MAX_VALUE));
+        assertThat(promises.satisfy(three)).isFalse();
+        promises.add(N2, piece(5, Long.MAX_VALUE));
+        assertThat(promises.satisfy(three)).isTrue();
+        assertThat(promises.satisfy(Quorums.of(EngineHarness.FIVE, PaxosClusters.OPTIONS))).isFalse();
+        promises.forgotten(N2);
+        assertThat(promises.satisfy(three)).isFalse();
+    }
+
+    @Test
     void aPieceThatStartsAboveTheFirstSlotIsNoCompletePromise() {
         assertThat(promises.add(N2, piece(6, Long.MAX_VALUE))).isFalse();
         assertThat(promises.from()).isEmpty();

@@ -59,7 +59,11 @@ public final class WitnessPace {
 
     /** Records that a voter has stored the log up to this index. */
     public void stored(PeerId id, long index, long nowNanos) {
-        Voter voter = voters.computeIfAbsent(id, added -> new Voter(startedAt));
+        Voter voter = voters.get(id);
+        if (voter == null) {
+            voter = new Voter(startedAt);
+            voters.put(id, voter);
+        }
         if (index <= voter.stored) {
             return;
         }

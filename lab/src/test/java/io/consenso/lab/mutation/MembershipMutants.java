@@ -326,7 +326,7 @@ final class MembershipMutants {
                         "proposal-without-promises-of-the-new-voters",
                         "A leader proposes in the slots of new voters only after their promises.",
                         "paxos/Leading",
-                        "&& node().quorumsAt(nextSlot).isQ1(promises.from());",
+                        "&& promises.satisfy(node().quorumsAt(nextSlot));",
                         ";",
                         "MembershipProposerTest#p18_aLeaderProposesInTheSlotsOfNewVotersOnlyAfterTheirPromises"),
                 mutant(

@@ -140,6 +140,13 @@ final class PaxosMutants {
                         "",
                         "RotScenarioTest#p29_aLeaderWaitsForAQuorumWithReadableVotes"),
                 mutant(
+                        "quorum-outlives-its-promises",
+                        "The promises are counted again when one of them no longer holds.",
+                        "Promises",
+                        "satisfied = null;",
+                        "",
+                        "PromisesTest#promisesThatWereEnoughAreCountedAgainForOtherVotersAndAfterALoss"),
+                mutant(
                         "election-without-a-quorum",
                         "A leader has the promises of a quorum.",
                         "Quorums",
@@ -219,7 +226,9 @@ final class PaxosMutants {
     private static List<Mutant> votes() {
         return List.of(
                 mutant("vote-is-no-promise", "A vote is also a promise.", "PaxosEngine", """
-                        stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+                        if (message.ballot() > node.promised()) {
+                            stepDownOnHigherPromise(() -> node.promise(message.ballot()));
+                        }
                         proposer.onLeaderContact(from);
                         if (message instanceof Message.Accept accept) {
                             acceptor.onAccept(from, accept);
@@ -247,8 +256,8 @@ final class PaxosMutants {
                         "votes-of-two-ballots-merged",
                         "A reply contains only votes for its own ballot.",
                         "Acceptor",
-                        "voted.clear();",
-                        "",
+                        "voted.clear(); votedBallot",
+                        "votedBallot",
                         "PhaseTwoScenarioTest#p25_aVoteIsSentToItsProposerAndNotToTheCurrentLeader"),
                 mutant(
                         "vote-below-the-floor",
@@ -424,14 +433,14 @@ final class PaxosMutants {
                         "own-vote-counted-at-once",
                         "A leader's own vote counts only when it is on disk.",
                         "OpenProposals",
-                        "new ArrayList<>()",
+                        "new ArrayList<>(node.quorumsAt(entry.index()).write())",
                         "new ArrayList<>(List.of(node.self()))"),
                 mutant(
                         "own-vote-counted-by-an-earlier-write",
                         "A leader's own vote counts only when the write that contains it has ended.",
                         "Leading",
-                        "ownVotes.element().batch() <= node().durableBatch()",
-                        "ownVotes.element().batch() <= node().lastBatch()"),
+                        "ownVotes.left(0) <= node().durableBatch()",
+                        "ownVotes.left(0) <= node().lastBatch()"),
                 mutant(
                         "promise-overtakes-an-earlier-write",
                         "A message that depends on an earlier write waits for it, even if no write belongs to the message.",
@@ -474,13 +483,13 @@ final class PaxosMutants {
                         "watermark-ahead-of-what-is-chosen",
                         "The stored watermark covers only chosen slots.",
                         "Node",
-                        "Math.max(chosen, hardState.watermark())",
-                        "Math.max(records.last(), hardState.watermark())"),
+                        "Math.max(chosen, storedChosen)",
+                        "Math.max(records.last(), storedChosen)"),
                 mutant(
                         "watermark-lowered-by-damage",
                         "The stored watermark never decreases.",
                         "Node",
-                        "Math.max(chosen, hardState.watermark())",
+                        "Math.max(chosen, storedChosen)",
                         "chosen",
                         "RecordsTest#aDamagedRecordDoesNotLowerTheStoredWatermark"),
                 mutant(
