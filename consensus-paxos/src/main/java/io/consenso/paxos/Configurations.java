@@ -93,7 +93,8 @@ final class Configurations {
         stable = new WindowQuorums(self, isIn, List.of(latest));
         transition = new WindowQuorums(self, isIn, List.of(old, latest));
         mayCampaign = transition.isVoter() && !changed.isWitness(self);
-        hasWitnesses = !removedWitnesses.isEmpty() || changed.members().keySet().stream().anyMatch(changed::isWitness);
+        hasWitnesses = !removedWitnesses.isEmpty()
+                || changed.members().keySet().stream().anyMatch(changed::isWitness);
         listOthers();
     }
 
@@ -138,7 +139,8 @@ final class Configurations {
 
     /** Returns whether the peer votes but stores no commands, or did so before it was removed. */
     boolean isWitness(PeerId peer) {
-        return hasWitnesses && (membership.contains(peer) ? membership.isWitness(peer) : removedWitnesses.contains(peer));
+        return hasWitnesses
+                && (membership.contains(peer) ? membership.isWitness(peer) : removedWitnesses.contains(peer));
     }
 
     /** Returns false if {@link #isWitness} is false for every peer. */

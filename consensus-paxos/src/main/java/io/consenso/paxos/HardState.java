@@ -24,8 +24,8 @@ record HardState(long promised, long watermark, int incarnation) {
 
     HardState {
         if (promised < Ballot.ZERO || watermark < 0 || incarnation < 0 || incarnation >= Ballot.INCARNATIONS) {
-            throw new InvariantViolation("invalid acceptor state: promised " + promised + ", watermark " + watermark + ", incarnation "
-                        + incarnation);
+            throw new InvariantViolation("invalid acceptor state: promised " + promised + ", watermark " + watermark
+                    + ", incarnation " + incarnation);
         }
     }
 

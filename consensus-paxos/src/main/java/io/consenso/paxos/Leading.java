@@ -206,7 +206,8 @@ final class Leading extends Phase {
             int size = new Entry(nextSlot, ballot(), Entry.Kind.COMMANDS, proposal.payload()).size();
             // After one proposal is refused, refuse all later ones of the batch, to keep their order.
             isFull |= !mayProposeNext()
-                    || (open.bytes() > 0 && open.bytes() + size > node().options().uncommittedBytesMax());
+                    || (open.bytes() > 0
+                            && open.bytes() + size > node().options().uncommittedBytesMax());
             if (isFull) {
                 node().outbox().refuse(proposal);
             } else {

@@ -118,8 +118,7 @@ final class Learner {
      * last slot that they have compacted, and a replica with a full disk could not fetch their snapshot.
      */
     void storeIfIdle() {
-        if (node.now() - progressAt >= node.heartbeatNanos()
-                && node.storedChosen() < node.chosen() - 1) {
+        if (node.now() - progressAt >= node.heartbeatNanos() && node.storedChosen() < node.chosen() - 1) {
             node.storeChosen();
         }
     }

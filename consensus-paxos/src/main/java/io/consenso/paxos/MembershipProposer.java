@@ -168,7 +168,8 @@ final class MembershipProposer {
 
     /** Returns the last slot up to which the voter knows the chosen values. The leader may be a new voter itself. */
     private long knownAt(PeerId voter) {
-        if (node.isWitness(voter) && learner.knownAt(voter) >= leader.witnesses().watermarkFor(voter)) {
+        if (node.isWitness(voter)
+                && learner.knownAt(voter) >= leader.witnesses().watermarkFor(voter)) {
             return node.chosen();
         }
         return voter.equals(node.self()) ? node.chosen() : learner.knownAt(voter);

@@ -52,7 +52,12 @@ final class OpenProposals {
     }
 
     void add(Entry entry) {
-        open.put(entry.index(), new Proposed(entry, node.now(), new ArrayList<>(node.quorumsAt(entry.index()).write())));
+        open.put(
+                entry.index(),
+                new Proposed(
+                        entry,
+                        node.now(),
+                        new ArrayList<>(node.quorumsAt(entry.index()).write())));
         bytes += entry.size();
     }
 

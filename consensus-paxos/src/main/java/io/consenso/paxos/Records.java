@@ -238,8 +238,9 @@ final class Records {
         boolean isFaulty = isFaulty(entry.index());
         long voted = votedAt(entry.index());
         if (entry.index() <= floor.index() || (isFaulty ? entry.epoch() < voted : entry.epoch() <= voted)) {
-            throw new InvariantViolation("a record of ballot " + Ballot.toString(entry.epoch()) + " in slot " + entry.index()
-                        + " cannot replace one of ballot " + Ballot.toString(voted) + ", the floor is " + floor);
+            throw new InvariantViolation(
+                    "a record of ballot " + Ballot.toString(entry.epoch()) + " in slot " + entry.index()
+                            + " cannot replace one of ballot " + Ballot.toString(voted) + ", the floor is " + floor);
         }
         fresh.put(entry.index(), entry);
         noteKind(entry);

@@ -77,7 +77,9 @@ final class Retransmission {
         long bytes = 0;
         for (Proposed proposed : open.all()) {
             Entry entry = proposed.entry();
-            if (proposed.atNanos() > peer.lostUntil || proposed.votes().contains(voter) || witnesses.isHeld(entry, voter)) {
+            if (proposed.atNanos() > peer.lostUntil
+                    || proposed.votes().contains(voter)
+                    || witnesses.isHeld(entry, voter)) {
                 continue;
             }
             bytes += entry.size();

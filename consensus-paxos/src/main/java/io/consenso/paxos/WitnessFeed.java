@@ -139,6 +139,7 @@ final class WitnessFeed {
     }
 
     private boolean hasWitnesses() {
-        return node.configurations().hasWitnesses() && node.otherVoters().stream().anyMatch(node::isWitness);
+        return node.configurations().hasWitnesses()
+                && node.otherVoters().stream().anyMatch(node::isWitness);
     }
 }

@@ -37,7 +37,8 @@ class FrequentFramesTest {
         int decoded = 0;
         for (int i = 0; i < 20; i++) {
             for (Message message : frequentMessages()) {
-                for (Bytes frame : changed(PaxosCodec.encodeAny(message).toBytes().toArray())) {
+                for (Bytes frame :
+                        changed(PaxosCodec.encodeAny(message).toBytes().toArray())) {
                     Message frequent = FrequentFrames.decode(frame);
                     if (frequent != null) {
                         assertThat(frequent).isEqualTo(PaxosCodec.decodeAny(frame));

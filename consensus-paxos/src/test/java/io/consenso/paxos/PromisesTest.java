@@ -49,7 +49,8 @@ class PromisesTest {
         assertThat(promises.satisfy(three)).isFalse();
         promises.add(N2, piece(5, Long.MAX_VALUE));
         assertThat(promises.satisfy(three)).isTrue();
-        assertThat(promises.satisfy(Quorums.of(EngineHarness.FIVE, PaxosClusters.OPTIONS))).isFalse();
+        assertThat(promises.satisfy(Quorums.of(EngineHarness.FIVE, PaxosClusters.OPTIONS)))
+                .isFalse();
         promises.forgotten(N2);
         assertThat(promises.satisfy(three)).isFalse();
     }

@@ -194,7 +194,8 @@ final class Follower extends RaftRole {
         RaftLog log = node().log();
         if (entry.index() <= node().commitIndex()) {
             if (entry.index() > log.floor().index() && !log.contains(entry.index(), entry.epoch())) {
-                throw new InvariantViolation("the leader sent a different entry for the committed index " + entry.index());
+                throw new InvariantViolation(
+                        "the leader sent a different entry for the committed index " + entry.index());
             }
             return;
         }

@@ -171,7 +171,7 @@ final class Node {
         if (index > commitIndex) {
             if (index > log.lastIndex()) {
                 throw new InvariantViolation("the commit index is " + index + ", but the log ends at " + log.lastIndex()
-                            + ": it has lost entries that this replica acknowledged");
+                        + ": it has lost entries that this replica acknowledged");
             }
             commitIndex = index;
             memberships.committedTo(index);

@@ -87,7 +87,8 @@ final class RaftLog {
     /** Returns the term of an entry or of the floor. Throws {@link InvariantViolation} if the log has no such entry. */
     long termAt(long index) {
         if (index < floor.index() || index > lastIndex) {
-            throw new InvariantViolation("no entry at " + index + " in a log from " + floor.index() + " to " + lastIndex);
+            throw new InvariantViolation(
+                    "no entry at " + index + " in a log from " + floor.index() + " to " + lastIndex);
         }
         if (index == floor.index()) {
             return floor.epoch();
@@ -193,7 +194,8 @@ final class RaftLog {
 
     void append(Entry entry) {
         if (entry.index() != lastIndex + 1 || entry.epoch() < lastTerm) {
-            throw new InvariantViolation("entry " + entry.index() + " of term " + entry.epoch() + " cannot follow " + last());
+            throw new InvariantViolation(
+                    "entry " + entry.index() + " of term " + entry.epoch() + " cannot follow " + last());
         }
         if (entry.epoch() != lastTerm) {
             lastTerm = entry.epoch();

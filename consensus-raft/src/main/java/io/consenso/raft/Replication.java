@@ -242,7 +242,7 @@ final class Replication {
         }
         if (index > node.log().lastIndex()) {
             throw new InvariantViolation(from + " acknowledges " + index + ", but the log ends at "
-                        + node.log().lastIndex());
+                    + node.log().lastIndex());
         }
         return peer.accepted(index, node.log().floor().index() + 1, node.now());
     }

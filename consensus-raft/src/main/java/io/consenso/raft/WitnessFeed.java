@@ -59,7 +59,8 @@ final class WitnessFeed {
                 .toList();
         for (PeerId voter : withData) {
             boolean isSelf = voter.equals(node.self());
-            long stored = isSelf ? node.log().durableIndex() : peers.apply(voter).match();
+            long stored =
+                    isSelf ? node.log().durableIndex() : peers.apply(voter).match();
             long heardAt = isSelf ? node.now() : peers.apply(voter).heardAt();
             pace.stored(voter, stored, node.now());
             anywhere = Math.max(anywhere, stored);

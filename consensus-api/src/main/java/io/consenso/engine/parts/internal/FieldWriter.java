@@ -4,6 +4,7 @@ package io.consenso.engine.parts.internal;
 
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.engine.parts.HeaderedFrame;
 import io.consenso.internal.Varints;
 import io.consenso.spi.Frame;
 import java.util.List;
