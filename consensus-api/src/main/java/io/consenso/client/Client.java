@@ -80,8 +80,8 @@ public final class Client implements AutoCloseable {
         timeoutNanos = nanosOf(options.requestTimeout());
         lane = host.lightLane(group + "-client");
         callbacks = host.lane(group + "-client-callbacks");
-        submissions =
-                new Submissions(options, transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES, lane, this::beginSubmitted);
+        submissions = new Submissions(
+                options, transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES, lane, this::beginSubmitted);
         completions = new Completions(host, callbacks, submissions);
         RandomGenerator random = host.random();
         routes = new Routes(transport, group, refusals, random.nextLong());
@@ -237,11 +237,10 @@ public final class Client implements AutoCloseable {
     private void proceed() {
         long nowNanos = host.nanoTime();
         commands.run(nowNanos);
-        routes.replacedFor(!(commands.isIdle() && calls.isIdle()), nowNanos)
-                .ifPresent(failure -> {
-                    commands.failAll(failure);
-                    calls.failAll(failure);
-                });
+        routes.replacedFor(!(commands.isIdle() && calls.isIdle()), nowNanos).ifPresent(failure -> {
+            commands.failAll(failure);
+            calls.failAll(failure);
+        });
         routes.refused(nowNanos).ifPresent(failure -> {
             commands.failUnsent(failure);
             calls.failAll(failure);

@@ -83,7 +83,8 @@ public final class SofaJRaftGroups implements GroupsSystem {
         for (int member = 0; member < BenchGroup.SIZE; member++) {
             NodeOptions options = options(Files.createDirectories(directory.resolve(name + "-" + member)));
             options.setFsm(new Acknowledging(term));
-            RaftGroupService service = new RaftGroupService(name, peers.get(member), options, servers.get(member), true);
+            RaftGroupService service =
+                    new RaftGroupService(name, peers.get(member), options, servers.get(member), true);
             services.add(service);
             replicas.add(service.start(false));
         }

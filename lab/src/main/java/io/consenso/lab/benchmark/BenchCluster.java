@@ -95,8 +95,9 @@ final class BenchCluster implements AutoCloseable {
 
     /** Begins to measure the CPU time of all replicas. */
     CpuTime cpuTime() throws IOException {
-        return new CpuTime(
-                nodes.processes().stream().map(node -> node.process().toHandle()).toList());
+        return new CpuTime(nodes.processes().stream()
+                .map(node -> node.process().toHandle())
+                .toList());
     }
 
     /** Returns the number of bytes that all replicas have sent to disks, or 0 if the system does not count them. */

@@ -49,7 +49,9 @@ final class Builds {
 
     /** Throws {@link IllegalArgumentException} if the system is unknown or its classes are missing. */
     void require(String system) {
-        for (String entry : classPathOf(system).map(path -> path.split(File.pathSeparator, -1)).orElse(new String[0])) {
+        for (String entry : classPathOf(system)
+                .map(path -> path.split(File.pathSeparator, -1))
+                .orElse(new String[0])) {
             if (entry.isEmpty() || !Files.exists(Path.of(entry))) {
                 throw new IllegalArgumentException(system + " needs a jar from the option "
                         + (Systems.isPeer(system) ? "peers" : "jars") + ", but there is no file '" + entry + "'");

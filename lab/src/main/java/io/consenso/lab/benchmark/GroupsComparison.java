@@ -96,7 +96,8 @@ final class GroupsComparison {
     }
 
     private void add(Table table, String name, ToDoubleFunction<String> value) {
-        table.add(Stream.concat(Stream.of(name), systems.stream().mapToDouble(value).mapToObj(Report::number))
+        table.add(Stream.concat(
+                        Stream.of(name), systems.stream().mapToDouble(value).mapToObj(Report::number))
                 .toList());
     }
 }

@@ -67,8 +67,7 @@ final class Report {
         }
         columns(
                 "Seconds until the throughput was steady, or the limit `warmup`; and until it had 80 % of its last value",
-                "warm-up",
-                List.of("write s", "read s", "write s to 80 %", "read s to 80 %"));
+                "warm-up", List.of("write s", "read s", "write s to 80 %", "read s to 80 %"));
         columns("Open loop at 70 % of the highest throughput", "open loop", List.of(RATE, "p50 ms", P99, "p99.9 ms"));
         columns("Seconds until a new leader answers, after a kill", "kill", List.of("s"));
         columns("Seconds until a new leader answers, after the old one is silent", "silence", List.of("s"));
@@ -113,8 +112,11 @@ final class Report {
                     title + ": throughput / p99 / CPU time, divided by those of " + build,
                     test,
                     bytes,
-                    own.stream().filter(name -> !name.equals(Systems.inBuild(name, build))).toList(),
-                    (system, load) -> cell(metric -> results.ratioToBuild(system, build, load, metric), RATE, P99, CPU));
+                    own.stream()
+                            .filter(name -> !name.equals(Systems.inBuild(name, build)))
+                            .toList(),
+                    (system, load) ->
+                            cell(metric -> results.ratioToBuild(system, build, load, metric), RATE, P99, CPU));
         }
         byLoad(
                 title + ": CPU time of all replicas per request in us / of their compilers besides"

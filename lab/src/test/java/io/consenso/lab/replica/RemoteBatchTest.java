@@ -46,7 +46,8 @@ class RemoteBatchTest extends RemoteTest {
     }
 
     private static CompletableFuture<List<Long>> times(int count, Supplier<CompletableFuture<Bytes>> call) {
-        List<CompletableFuture<Bytes>> calls = Stream.generate(call).limit(count).toList();
+        List<CompletableFuture<Bytes>> calls =
+                Stream.generate(call).limit(count).toList();
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done ->
                         calls.stream().map(reply -> reply.join().toLong()).toList());
@@ -66,7 +67,8 @@ class RemoteBatchTest extends RemoteTest {
         }));
         run(150);
 
-        assertThat(cluster.replica(leader).orElseThrow().status().appliedIndex()).isEqualTo(before + 2);
+        assertThat(cluster.replica(leader).orElseThrow().status().appliedIndex())
+                .isEqualTo(before + 2);
         assertThat(second).isNotDone();
         release.complete(true);
         assertThat(cluster.await(second, SOON).toLong()).isEqualTo(3);

@@ -74,7 +74,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
                 int start = cursor.at;
                 long tag = cursor.varint();
                 int valueStart = cursor.skipValue(tag);
-                if (tag == ((long) number << 3 | 2)) {
+                if (tag == (((long) number << 3) | 2)) {
                     return Optional.of(new Field(message, start, valueStart, cursor.at));
                 }
             }

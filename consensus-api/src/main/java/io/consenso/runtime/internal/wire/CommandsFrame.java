@@ -22,13 +22,13 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
     private static final int FIXED64 = 1;
     private static final int DELIMITED = 2;
 
-    private static final int SESSION = ClientCommands.SESSION_FIELD_NUMBER << 3 | VARINT;
-    private static final int FLOOR = ClientCommands.FLOOR_FIELD_NUMBER << 3 | VARINT;
-    private static final int FIRST_SEQUENCE = ClientCommands.FIRST_SEQUENCE_FIELD_NUMBER << 3 | VARINT;
-    private static final int ATTEMPT = ClientCommands.ATTEMPT_FIELD_NUMBER << 3 | VARINT;
-    private static final int COMMAND = ClientCommands.COMMANDS_FIELD_NUMBER << 3 | DELIMITED;
-    private static final int NONCE_HIGH = ClientCommands.NONCE_HIGH_FIELD_NUMBER << 3 | FIXED64;
-    private static final int REPORTS_LOSSES = ClientCommands.REPORTS_LOSSES_FIELD_NUMBER << 3 | VARINT;
+    private static final int SESSION = (ClientCommands.SESSION_FIELD_NUMBER << 3) | VARINT;
+    private static final int FLOOR = (ClientCommands.FLOOR_FIELD_NUMBER << 3) | VARINT;
+    private static final int FIRST_SEQUENCE = (ClientCommands.FIRST_SEQUENCE_FIELD_NUMBER << 3) | VARINT;
+    private static final int ATTEMPT = (ClientCommands.ATTEMPT_FIELD_NUMBER << 3) | VARINT;
+    private static final int COMMAND = (ClientCommands.COMMANDS_FIELD_NUMBER << 3) | DELIMITED;
+    private static final int NONCE_HIGH = (ClientCommands.NONCE_HIGH_FIELD_NUMBER << 3) | FIXED64;
+    private static final int REPORTS_LOSSES = (ClientCommands.REPORTS_LOSSES_FIELD_NUMBER << 3) | VARINT;
 
     /** Reads a frame of at most this length for which {@link ClientFrame#hasCommands} is true. */
     public static CommandsFrame parse(Bytes frame, long bytesMax) throws MalformedFrameException {
@@ -50,8 +50,7 @@ public record CommandsFrame(ClientRequest request, Bytes commands, int count, in
                 read(tag, cursor, header);
             }
         }
-        ClientRequest request =
-                ClientFrame.without(field).setCommands(header).build();
+        ClientRequest request = ClientFrame.without(field).setCommands(header).build();
         return new CommandsFrame(request, commands.finish(), count, longestBytes);
     }
 
