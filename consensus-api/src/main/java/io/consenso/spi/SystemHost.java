@@ -95,9 +95,8 @@ final class SystemHost implements Host {
     }
 
     /**
-     * A lane without its own thread. An idle light lane runs a task on the thread that submits it: at once, or at the
-     * end of the pass of a {@link LendingThread}. Another idle lane borrows that thread if it is a {@link LendingThread}.
-     * The thread also runs tasks that others submit in the
+     * A lane without its own thread. An idle light lane runs a task at once on the thread that submits it. Another idle
+     * lane borrows that thread if it is a {@link LendingThread}. The thread also runs tasks that others submit in the
      * meantime, up to a limit. All other tasks run in the pool.
      *
      * <p>A repeated task stores no reference in its lane. With thousands of lanes, the collector's work for such stores
@@ -151,12 +150,9 @@ final class SystemHost implements Host {
             if (!add(task)) {
                 return;
             }
-            if (borrow()) {
-                return;
-            }
             if (isLight) {
                 runOnCaller();
-            } else {
+            } else if (!borrow()) {
                 continueInPool();
             }
         }
@@ -282,9 +278,9 @@ final class SystemHost implements Host {
             try {
                 isBorrowed = !closed
                         && Thread.currentThread() instanceof LendingThread lender
-                        && (isLight ? lender.afterPass(borrowed) : lender.lend(borrowed));
+                        && lender.lend(borrowed);
             } catch (OutOfMemoryError e) {
-                // Another thread runs the task.
+                // The pool runs the task.
             }
             return isBorrowed;
         }
@@ -296,7 +292,7 @@ final class SystemHost implements Host {
                     return;
                 }
                 isBorrowed = false;
-                tasksMax = isLight ? LIGHT_TASKS_MAX : 1 + count + LATER_TASKS_MAX;
+                tasksMax = 1 + count + LATER_TASKS_MAX;
             }
             run(tasksMax);
         }

@@ -96,7 +96,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     public void onFrame(PeerId from, Bytes frame) {
         addresses.received(from);
         if (inbox.addFrame(from, frame)) {
-            lane.wakeForRoutine();
+            lane.wakeAfterPass();
         } else if (!lane.isStopped()) {
             framesDropped.incrementAndGet();
         }

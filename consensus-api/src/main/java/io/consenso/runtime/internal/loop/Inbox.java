@@ -166,6 +166,11 @@ final class Inbox {
         return oldest;
     }
 
+    /** Returns whether a run has taken all items that have arrived. Any thread. */
+    boolean isDrained() {
+        return newest == null;
+    }
+
     boolean isEmpty() {
         return newest == null && left == null;
     }

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.spi.Host;
+import io.consenso.spi.LendingThread;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /** Runs the loop of a replica when it has an input or a timer is due, until the replica stops. */
@@ -15,7 +16,9 @@ public final class LoopLane {
     private final ReplicaHost.HaltingLane lane;
     private final Inbox inbox;
     private final Runnable running;
+    private final Runnable passEnded = this::onPassEnded;
     private volatile int scheduled;
+    private volatile boolean awaitsPass;
 
     /** Whether the next run must leave the {@link ShortPath}. */
     private volatile boolean isDisturbed;
@@ -86,6 +89,28 @@ public final class LoopLane {
     public void wakeApartForRoutine() {
         if (trySchedule()) {
             lane.defer(running);
+        }
+    }
+
+    /**
+     * Schedules a run for a frame. A thread of the transport first delivers the other frames of its pass, so the loop runs
+     * once for all of them. Any other wake-up overtakes this one, in case that thread blocks.
+     */
+    void wakeAfterPass() {
+        if (awaitsPass) {
+            return;
+        }
+        if (Thread.currentThread() instanceof LendingThread thread && thread.afterPass(passEnded)) {
+            awaitsPass = true;
+        } else {
+            wakeForRoutine();
+        }
+    }
+
+    private void onPassEnded() {
+        awaitsPass = false;
+        if (!inbox.isDrained()) {
+            wakeForRoutine();
         }
     }
 

@@ -282,7 +282,7 @@ public final class ReplicaLoop<M> {
                 release.run();
             }
         });
-        lane.wakeForRoutine();
+        lane.wakeAfterPass();
     }
 
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
