@@ -139,6 +139,15 @@ public interface Transport extends Closeable {
         return 0;
     }
 
+    /**
+     * Runs a short task that never blocks on a thread that writes frames, which then needs no further wake-up for the
+     * frames that the task sends. Returns false, and does not run the task, if there is no such thread, if the caller is
+     * one, or if the transport is closed. By default, false.
+     */
+    default boolean tryRun(Runnable task) {
+        return false;
+    }
+
     /** Returns how many remote clients are connected. By default, 0. */
     default int clients() {
         return 0;

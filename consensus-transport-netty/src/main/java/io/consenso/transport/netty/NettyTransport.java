@@ -12,6 +12,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -333,6 +334,21 @@ public final class NettyTransport implements Transport {
         return new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(() -> ServerTracker.newChannel(loops.server(), endpoint));
+    }
+
+    @Override
+    public boolean tryRun(Runnable task) {
+        for (EventExecutor loop : loops.group()) {
+            if (LoopThread.isIn(loop)) {
+                return false;
+            }
+        }
+        try {
+            loops.group().execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
     }
 
     /** Returns the address that this process listens on. If the options have port 0, it contains the actual port. */

@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StartChecks;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.loop.Gathering;
 import io.consenso.runtime.internal.loop.LoopLane;
 import io.consenso.runtime.internal.loop.LoopParts;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
@@ -77,7 +78,7 @@ final class ReplicaAssembly {
                 options.unsyncedBytesMax(),
                 context.node().cachedBytes());
         lane = new LoopLane(context);
-        requests = new LocalRequests(context, this::wake);
+        requests = new LocalRequests(context, new Gathering(context, lane));
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, context.self(), setup.founders(), context.host().nanoTime());
         apply = new ApplyLane(context, replication, tail, requests, trigger, new FromApply());
@@ -154,14 +155,6 @@ final class ReplicaAssembly {
         context.callbacks().close(wait);
         context.host().closed();
         return true;
-    }
-
-    private void wake(LocalRequests.Wake wake) {
-        switch (wake) {
-            case NOW -> lane.wakeForRoutine();
-            case SOON -> lane.wakeApartForRoutine();
-            case NONE -> {}
-        }
     }
 
     /** Connects the snapshots with the other parts. */

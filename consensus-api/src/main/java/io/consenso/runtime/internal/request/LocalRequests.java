@@ -32,8 +32,11 @@ public final class LocalRequests {
 
     /** Whether and how the loop lane must run for a new request. */
     public enum Wake {
-        /** The loop lane already knows that requests are waiting, or the end of a batch will wake it. */
+        /** The loop lane need not run, or the end of a batch will wake it. */
         NONE,
+
+        /** The loop lane already knows that requests are waiting. */
+        JOINS,
         /** The loop lane must run soon. Until then, more requests may join. */
         SOON,
         /** The loop lane may run immediately, because there are no other requests to wait for. */
@@ -44,6 +47,16 @@ public final class LocalRequests {
     static final class Announcement {
         private boolean isMade;
 
+        /** Whether the last answer was for several requests. Their callers probably return together. */
+        private volatile boolean wasShared;
+
+        /** Records how many requests were answered together. Needs no lock. */
+        void answered(int count) {
+            if (wasShared != (count > 1)) {
+                wasShared = count > 1;
+            }
+        }
+
         /**
          * Returns how the loop lane must be woken for a new request.
          *
@@ -53,7 +66,7 @@ public final class LocalRequests {
          */
         Wake add(boolean isFirst, boolean isAlone, boolean isBatch) {
             isMade &= !isFirst;
-            Wake wake = isBatch || isMade ? Wake.NONE : isAlone ? Wake.NOW : Wake.SOON;
+            Wake wake = isBatch ? Wake.NONE : isMade ? Wake.JOINS : isAlone && !wasShared ? Wake.NOW : Wake.SOON;
             isMade |= !isBatch;
             return wake;
         }

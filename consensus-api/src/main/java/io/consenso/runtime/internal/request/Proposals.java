@@ -327,6 +327,7 @@ public final class Proposals {
             answers = new Answers(
                     removeUpTo(Math.min(tail, first + replies.size())), skip == 0 ? replies : replies.subList(skip, replies.size()));
             answering = answers;
+            announcement.answered(answers.commands.size());
             sendMore = whenAnswered;
             whenAnswered = null;
         }

@@ -338,6 +338,9 @@ public final class Reads {
                 newest = Optional.of(new Granted(grant.atIndex(), batch.askedAtNanos()));
             }
         }
+        if (!granted.isEmpty()) {
+            announcement.answered(granted.size());
+        }
         return granted;
     }
 

@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.spi.Host;
+import io.consenso.spi.Transport;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Wakes the loop for the requests of this process, so that those of one burst share an entry or a read index. The loop
+ * runs on a thread of the transport, as soon as the requests pause. Thread-safe.
+ */
+public final class Gathering implements Consumer<LocalRequests.Wake> {
+    /** A caller that submits requests in a row needs less time for one. */
+    private static final long PAUSE_NANOS = 10_000;
+
+    private static final long WAIT_NANOS_MAX = 200_000;
+
+    private final LoopLane lane;
+    private final Transport transport;
+    private final Host host;
+    private final Runnable waiting = this::awaitPause;
+
+    /** When the last request has joined others. It only decides how long to wait, so its writes need no fence. */
+    private final AtomicLong joinedAtNanos = new AtomicLong();
+
+    public Gathering(ReplicaContext context, LoopLane lane) {
+        this.lane = lane;
+        transport = context.transport();
+        host = context.node().host();
+    }
+
+    @Override
+    public void accept(LocalRequests.Wake wake) {
+        switch (wake) {
+            case NOW -> lane.wakeForRoutine();
+            case SOON -> {
+                joinedAtNanos.lazySet(host.nanoTime());
+                if (!transport.tryRun(waiting)) {
+                    lane.wakeApartForRoutine();
+                }
+            }
+            case JOINS -> joinedAtNanos.lazySet(host.nanoTime());
+            case NONE -> {}
+        }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // the caller may need this processor
+    private void awaitPause() {
+        long start = host.nanoTime();
+        for (long now = start; now - joinedAtNanos.get() < PAUSE_NANOS && now - start < WAIT_NANOS_MAX; now = host.nanoTime()) {
+            Thread.yield();
+        }
+        lane.wakeForRoutine();
+    }
+}
