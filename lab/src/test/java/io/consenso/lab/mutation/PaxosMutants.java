@@ -298,7 +298,7 @@ final class PaxosMutants {
                         "Retransmission",
                         "entries.add(node.isWitness(voter) ? entry.forWitness() : entry); } if (!entries.isEmpty()) {",
                         """
-                        entries.add(new Entry(entry.index(), entry.epoch(), Entry.Kind.NOOP, Bytes.EMPTY));
+                        entries.add(new Entry(entry.index(), entry.epoch(), Entry.Kind.NOOP, io.consenso.Bytes.EMPTY));
                         }
                         if (!entries.isEmpty()) {
                         """));
@@ -721,8 +721,8 @@ final class PaxosMutants {
                         "reads-delay-repetition",
                         "Frequent reads do not delay the repetition of lost proposals.",
                         "Leading",
-                        "void read(long readId) {",
-                        "void read(long readId) { heartbeatAt = node().now() + node().heartbeatNanos();",
+                        "void readByLease(long readId) {",
+                        "void readByLease(long readId) { heartbeatAt = node().now() + node().heartbeatNanos();",
                         "PaxosEngineContractTest#aLostProposalIsRepeatedHoweverOftenReadsCome"),
                 mutant(
                         "votes-delay-repetition",
