@@ -30,7 +30,9 @@ final class EntryRecord {
         @SuppressWarnings("EnumOrdinal") // the order of the kinds is part of the stored format
         void put(int number, Entry entry, ByteBuffer target) {
             byte kind = (byte) entry.kind().ordinal();
-            Keys.put(covered.clear(), number, entry.index()).putLong(entry.epoch()).put(kind);
+            Keys.put(covered.clear(), number, entry.index())
+                    .putLong(entry.epoch())
+                    .put(kind);
             crc.reset();
             crc.update(covered.flip());
             entry.payload().updateChecksum(crc);

@@ -66,6 +66,9 @@ final class CurrentStateTest {
                 .boxed()
                 .toList();
         return List.of(
-                Optional.ofNullable(state.hardState()), state.floor(), state.runs().count(), epochs);
+                Optional.ofNullable(state.hardState()),
+                state.floor(),
+                state.runs().count(),
+                epochs);
     }
 }

@@ -53,7 +53,7 @@ final class FrameBuffers {
             target = bytes.nioBuffer(0, capacity);
         }
 
-        /** Returns false if the frame does not fit, or the buffer takes no more frames. After an error it is unchanged. */
+        /** Returns false if the frame does not fit, or the buffer is finished. An error changes nothing. */
         private boolean add(String group, Frame frame, int frameBytes, CRC32C checksum) {
             if (target == null || frameBytes > capacity - length) {
                 return false;

@@ -52,8 +52,7 @@ class HeartbeatTest {
     void aFrameThatTheEventLoopRefusedIsSentWithTheNextHeartbeat() {
         startHeartbeat();
         channel.isOutOfMemory = true;
-        assertThatCode(() -> outbox.send("g", Frame.of(Bytes.ofUtf8("frame"))))
-                .doesNotThrowAnyException();
+        assertThatCode(() -> outbox.send("g", Frame.of(Bytes.ofUtf8("frame")))).doesNotThrowAnyException();
         channel.isOutOfMemory = false;
         channel.runPendingTasks();
         assertThat(channel.outboundMessages()).isEmpty();

@@ -46,7 +46,9 @@ class WireFormatProperties {
 
     @Property(tries = 300)
     void aFrameIsEncodedAsByTheGeneratedCode(
-            @ForAll("names") String group, @ForAll @Size(max = 3) List<byte[]> parts, @ForAll @IntRange(max = 9) int at) {
+            @ForAll("names") String group,
+            @ForAll @Size(max = 3) List<byte[]> parts,
+            @ForAll @IntRange(max = 9) int at) {
         Frame frame = new Frame(parts.stream().map(Bytes::wrap).toList());
         byte[] expected = FakePeer.frameBytes(group, frame.toBytes());
         ByteBuffer target = ByteBuffer.allocate(at + expected.length + 1).position(at);
