@@ -4,6 +4,7 @@ package io.consenso.spi;
 
 import io.consenso.Bytes;
 import java.util.List;
+import java.util.RandomAccess;
 
 /**
  * An entry of the replicated log. The payload of a {@link Kind#COMMANDS} entry is a batch of commands that only the
@@ -50,8 +51,15 @@ public record Entry(long index, long epoch, Kind kind, Bytes payload) {
     /** Returns the sum of the {@linkplain #size() sizes} of the entries. */
     public static long sizeOf(List<Entry> entries) {
         long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.size();
+        if (entries instanceof RandomAccess) {
+            // An iterator would be allocated, because the lists are of many classes.
+            for (int i = 0; i < entries.size(); i++) {
+                bytes += entries.get(i).size();
+            }
+        } else {
+            for (Entry entry : entries) {
+                bytes += entry.size();
+            }
         }
         return bytes;
     }

@@ -67,10 +67,16 @@ public final class FrameSender {
         return new Prepared<>(send.to(), prefix, send.message(), encoding);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an engine keeps its ids, and comparing their text misses the cache
     private Route route(PeerId to) {
         if (routesRevision != peers.revision()) {
             routesRevision = peers.revision();
             routes = null;
+        }
+        for (Route route = routes; route != null; route = route.next) {
+            if (route.to == to) {
+                return route;
+            }
         }
         for (Route route = routes; route != null; route = route.next) {
             if (route.to.equals(to)) {

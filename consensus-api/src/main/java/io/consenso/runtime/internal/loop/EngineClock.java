@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -206,7 +207,7 @@ final class EngineClock {
     }
 
     private int slowdownOf(Optional<PeerId> leader) {
-        if (!leader.equals(lookedUp)) {
+        if (!Objects.equals(leader, lookedUp)) {
             lookedUp = leader;
             lookedUpSlowdown = reported.getOrDefault(leader.orElseThrow(), 0);
         }

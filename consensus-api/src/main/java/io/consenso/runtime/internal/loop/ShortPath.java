@@ -9,6 +9,7 @@ import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.WriteCounts;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,8 +64,8 @@ final class ShortPath {
     boolean follow(Progress before, Progress after) {
         boolean isSame = before.role() == after.role()
                 && before.epoch() == after.epoch()
-                && before.leader().equals(after.leader())
-                && before.membership().equals(after.membership());
+                && Objects.equals(before.leader(), after.leader())
+                && Objects.equals(before.membership(), after.membership());
         leaveUnless(isSame);
         if (after.successor().isPresent() || after.fetch().isPresent() || !after.refused().isEmpty()) {
             attend();

@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.LogEnd;
 import io.consenso.spi.Frame;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -194,7 +195,7 @@ final class Sleep {
         if (afterNanos == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
-        if (!leader.equals(progress.leader())) {
+        if (!Objects.equals(leader, progress.leader())) {
             leader = progress.leader();
             leaderHeardAt = clock.time(nowNanos);
         }
