@@ -4,9 +4,6 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.Bytes;
 import io.consenso.client.Client;
-import io.consenso.spi.Transport;
-import io.consenso.transport.netty.NettyTransport;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,19 +14,18 @@ import java.util.function.BiConsumer;
 @SuppressWarnings("FutureReturnValueIgnored") // the load counts the failures
 final class ClientConnection implements BenchConnection {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Transport transport;
     private final Client client;
     private final Load load;
     private boolean isClosed;
 
-    private ClientConnection(String address, String group, Load load) throws IOException {
-        transport = NettyTransport.client(address);
-        client = Client.open(transport, group);
+    private ClientConnection(Client client, Load load) {
+        this.client = client;
         this.load = load;
     }
 
-    static BenchConnection open(String address, String group, Load load) throws IOException {
-        ClientConnection connection = new ClientConnection(address, group, load);
+    /** Starts the load. Closing the connection leaves the client open. */
+    static BenchConnection open(Client client, Load load) {
+        ClientConnection connection = new ClientConnection(client, load);
         connection.start();
         return connection;
     }
@@ -71,7 +67,5 @@ final class ClientConnection implements BenchConnection {
             isClosed = true;
         }
         timer.shutdownNow();
-        client.close();
-        transport.close();
     }
 }

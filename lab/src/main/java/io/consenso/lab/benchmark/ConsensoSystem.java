@@ -10,10 +10,12 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.StateMachine;
+import io.consenso.client.Client;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Transport;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -117,6 +119,10 @@ class ConsensoSystem implements BenchSystem {
 
     /** Gets its requests from the remote client, which runs in the load process. */
     static final class Remote extends ConsensoSystem {
+        private @Nullable Opened opened;
+
+        private record Opened(BenchGroup group, Transport transport, Client client) {}
+
         @Override
         public String settings() {
             return "defaults, and servesClients; the load uses Client";
@@ -127,9 +133,19 @@ class ConsensoSystem implements BenchSystem {
             return ReplicaOptions.defaults().toBuilder().servesClients(true).build();
         }
 
+        /** All loads on a group share one client, as in an application. A new one would invalidate compiled code. */
         @Override
         public BenchConnection connect(BenchGroup group, int member, Load load) throws IOException {
-            return ClientConnection.open("127.0.0.1:" + group.port(member, 1), GROUP, load);
+            if (opened != null && !opened.group().equals(group)) {
+                opened.client().close();
+                opened.transport().close();
+                opened = null;
+            }
+            if (opened == null) {
+                Transport toGroup = NettyTransport.client("127.0.0.1:" + group.port(member, 1));
+                opened = new Opened(group, toGroup, Client.open(toGroup, GROUP));
+            }
+            return ClientConnection.open(opened.client(), load);
         }
     }
 
