@@ -89,6 +89,11 @@ public abstract class ForwardingTransport implements Transport {
     }
 
     @Override
+    public boolean tryRun(Runnable task) {
+        return transport.tryRun(task);
+    }
+
+    @Override
     public boolean hasRoom(PeerId to, long frameBytes) {
         return transport.hasRoom(to, frameBytes);
     }

@@ -61,6 +61,18 @@ class BindTest {
         }
     }
 
+    @Test
+    void aTransportRunsTasksOfOtherThreadsUntilItIsClosed() throws Exception {
+        NettyTransport transport = NettyTransport.bind(A, Map.of(A, ANY));
+        CompletableFuture<Boolean> ranItsOwn = new CompletableFuture<>();
+        try (transport) {
+            assertThat(transport.tryRun(() -> ranItsOwn.complete(transport.tryRun(() -> {}))))
+                    .isTrue();
+            assertThat(ranItsOwn.get(20, TimeUnit.SECONDS)).isFalse();
+        }
+        assertThat(transport.tryRun(() -> {})).isFalse();
+    }
+
     /** The event loop once failed when the transport was closed directly after binding. */
     @Test
     void aClosedTransportHasReleasedItsPort() throws IOException {

@@ -19,6 +19,9 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
 
     private static final long WAIT_NANOS_MAX = 200_000;
 
+    /** Ends the wait also if the clock of the host stands still. */
+    private static final int YIELDS_MAX = 1_000;
+
     private final LoopLane lane;
     private final Transport transport;
     private final Host host;
@@ -51,8 +54,10 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
     @SuppressWarnings("ThreadPriorityCheck") // the caller may need this processor
     private void awaitPause() {
         long start = host.nanoTime();
-        for (long now = start; now - joinedAtNanos.get() < PAUSE_NANOS && now - start < WAIT_NANOS_MAX; now = host.nanoTime()) {
+        long now = start;
+        for (int i = 0; i < YIELDS_MAX && now - joinedAtNanos.get() < PAUSE_NANOS && now - start < WAIT_NANOS_MAX; i++) {
             Thread.yield();
+            now = host.nanoTime();
         }
         lane.wakeForRoutine();
     }

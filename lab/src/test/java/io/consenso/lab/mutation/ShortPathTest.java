@@ -1,0 +1,57 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.paxos.TestedPaxos;
+import io.consenso.raft.TestedRaft;
+import io.consenso.testkit.TrialContract;
+import io.consenso.testkit.engine.TestedEngine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The work that a steady replica skips must have no effect: a build that skips nothing has the same traces. */
+class ShortPathTest {
+    private static final int SEEDS = Integer.getInteger("consenso.seeds", 50);
+
+    private static final Mutant SKIPS_NOTHING = new Mutant(
+            "skips-nothing",
+            "none",
+            "io/consenso/runtime/ShortPath.java",
+            "leaveUnless(hasLeftNothing); isSteady = hasLeftNothing;",
+            "leave();");
+
+    private final MutantLoader loader = MutantLoader.of(Path.of("..", "consensus-api", "src", "main", "java"));
+
+    /** Returns the hash of the trace of a seed. Even seeds run Raft. */
+    static final class Hash implements Function<String, String> {
+        @Override
+        public String apply(String text) {
+            long seed = Long.parseLong(text);
+            TestedEngine<?> engine = seed % 2 == 0 ? new TestedRaft() : new TestedPaxos();
+            return Long.toHexString(TrialContract.trial(engine)
+                    .faultyFor(Duration.ofSeconds(15))
+                    .runOnce(seed)
+                    .traceHash());
+        }
+    }
+
+    @Test
+    void thePatchFitsTheSource() {
+        assertThat(loader.mutatedSource(SKIPS_NOTHING)).doesNotContain("isSteady = hasLeftNothing");
+    }
+
+    @Tag("long")
+    @Test
+    void skippingChangesNoTrace() {
+        Function<String, String> full = MutantLoader.namesake(loader.load(SKIPS_NOTHING), Hash.class);
+        for (int seed = 1; seed <= SEEDS; seed++) {
+            String text = String.valueOf(seed);
+            assertThat(new Hash().apply(text)).as("seed %s", seed).isEqualTo(full.apply(text));
+        }
+    }
+}
