@@ -35,7 +35,17 @@ class PackageLineTest {
     private static final String RUNTIME = "io.consenso.runtime";
 
     private static final List<String> RUNTIME_LINE = Stream.of(
-                    "wire", "node", "log", "request", "snapshot", "apply", "member", "repair", "loop", "remote", "replica")
+                    "wire",
+                    "node",
+                    "log",
+                    "request",
+                    "snapshot",
+                    "apply",
+                    "member",
+                    "repair",
+                    "loop",
+                    "remote",
+                    "replica")
             .map(name -> RUNTIME + ".internal." + name)
             .toList();
 

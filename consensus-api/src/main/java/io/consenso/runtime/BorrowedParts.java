@@ -60,8 +60,9 @@ final class BorrowedParts {
         Storage store = required(storage, "storage");
         Loan loan = new Loan(join(store, group), group);
         try {
-            Replica replica = start.on(Node.borrowing(NodeResources.of(
-                    addresses(peer, carrier), store, host, loan.users.log(), loan.users.budget()), loan::end));
+            Replica replica = start.on(Node.borrowing(
+                    NodeResources.of(addresses(peer, carrier), store, host, loan.users.log(), loan.users.budget()),
+                    loan::end));
             loan.users.started().put(group, replica);
             return replica;
         } catch (Throwable t) {

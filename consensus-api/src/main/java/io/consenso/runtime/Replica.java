@@ -450,7 +450,8 @@ public final class Replica implements AutoCloseable {
             node.acquire(group);
             Replica replica;
             try {
-                node.resources().storage()
+                node.resources()
+                        .storage()
                         .reuseGroup(
                                 group,
                                 () -> StoredState.emptyWithId(

@@ -189,7 +189,8 @@ public final class SurvivingReplica {
 
     private Stored readLog() throws IOException {
         Log log = node.resources().storage().log(group);
-        StoredState state = new StoredState(log.hardState(), node.resources().storage().storageId(), engine.name());
+        StoredState state =
+                new StoredState(log.hardState(), node.resources().storage().storageId(), engine.name());
         GroupConfig config = state.group()
                 .orElseThrow(() ->
                         new IllegalStateException(node.self() + " has never been a member of group '" + group + "'"));
@@ -271,7 +272,8 @@ public final class SurvivingReplica {
     private Optional<String> ask(Stored stored, MemberAnswers answers) throws IOException {
         List<Runnable> offers = new ArrayList<>();
         try {
-            stored.memberships().forEach(members -> offers.add(node.resources().addresses().offer(members)));
+            stored.memberships()
+                    .forEach(members -> offers.add(node.resources().addresses().offer(members)));
             return askAtAllAddresses(stored, answers);
         } finally {
             offers.forEach(Runnable::run);
@@ -356,7 +358,8 @@ public final class SurvivingReplica {
                 .forEach(peer -> continuation.addLost(peer.value()));
         stored.state().raise(versionAfter(stored));
         CompletableFuture<Void> written = new CompletableFuture<>();
-        node.resources().log()
+        node.resources()
+                .log()
                 .write(
                         group,
                         stored.state().continueAlone(change, continuation.build()),

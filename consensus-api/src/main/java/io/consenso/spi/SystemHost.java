@@ -276,9 +276,7 @@ final class SystemHost implements Host {
 
         private synchronized boolean borrow() {
             try {
-                isBorrowed = !closed
-                        && Thread.currentThread() instanceof LendingThread lender
-                        && lender.lend(borrowed);
+                isBorrowed = !closed && Thread.currentThread() instanceof LendingThread lender && lender.lend(borrowed);
             } catch (OutOfMemoryError e) {
                 // The pool runs the task.
             }

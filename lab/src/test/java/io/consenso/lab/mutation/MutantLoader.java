@@ -42,7 +42,8 @@ public final class MutantLoader {
      * @throws UncheckedIOException if the source cannot be read
      */
     public ClassLoader load(Mutant mutant) {
-        return new MutantClassLoader(compilation.compile(mutant.name(), find(mutant.file()).className(), mutatedSource(mutant)));
+        return new MutantClassLoader(
+                compilation.compile(mutant.name(), find(mutant.file()).className(), mutatedSource(mutant)));
     }
 
     /**

@@ -34,9 +34,10 @@ class GatheringTest extends ReplicaTest {
 
     private List<CompletableFuture<Bytes>> burst(PeerId peer, int count) {
         List<CompletableFuture<Bytes>> replies = new ArrayList<>();
-        node(peer).run(() -> Stream.generate(() -> replica(peer).propose(Bytes.EMPTY))
-                .limit(count)
-                .forEach(replies::add));
+        node(peer)
+                .run(() -> Stream.generate(() -> replica(peer).propose(Bytes.EMPTY))
+                        .limit(count)
+                        .forEach(replies::add));
         simulation.run(Duration.ofNanos(1));
         return replies;
     }

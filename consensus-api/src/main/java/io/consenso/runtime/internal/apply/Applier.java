@@ -70,7 +70,12 @@ final class Applier {
     /**
      * @param wake called when the loop lane has something to send
      */
-    Applier(ReplicaContext context, ReplicationStyle replication, LocalRequests requests, Sessions sessions, Runnable wake) {
+    Applier(
+            ReplicaContext context,
+            ReplicationStyle replication,
+            LocalRequests requests,
+            Sessions sessions,
+            Runnable wake) {
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
@@ -138,7 +143,8 @@ final class Applier {
         }
         if (closes) {
             // Last, because the updates of a primary were computed on a state in which the sessions exist.
-            batch.blocks().forEach(block -> block.open().filter(this::isClosing).ifPresent(request -> close(request, entry)));
+            batch.blocks()
+                    .forEach(block -> block.open().filter(this::isClosing).ifPresent(request -> close(request, entry)));
         }
         announce.accept(entry);
         answers.deliver();
@@ -256,7 +262,8 @@ final class Applier {
             Bytes payload = reader.next();
             Bytes companion = isPaired ? reader.next() : Bytes.EMPTY;
             if (!session.isNext(sequence, block.floor())) {
-                InvariantViolation.check(!replication.logsUpdates(), "an update of a command that is not next in its session");
+                InvariantViolation.check(
+                        !replication.logsUpdates(), "an update of a command that is not next in its session");
                 continue;
             }
             Reply reply = block.isRejected(sequence)
@@ -285,7 +292,8 @@ final class Applier {
         private long partBytes;
         private boolean hasPassed;
 
-        BlockReplies(Entry entry, CommandBlock block, Sessions.Session session, boolean mine, Consumer<Entry> announce) {
+        BlockReplies(
+                Entry entry, CommandBlock block, Sessions.Session session, boolean mine, Consumer<Entry> announce) {
             this.entry = entry;
             this.block = block;
             this.session = session;

@@ -123,7 +123,8 @@ public final class ApplyLane {
         applyingCommitted = timed(this::applyCommitted);
         runningHandedOver = timed(this::runHandedOver);
         this.events = events;
-        capture = new StateCapture(context, lane, machine, applier, trigger, events, this::applied, () -> !isEnding() && appliedIndex > 0);
+        capture = new StateCapture(
+                context, lane, machine, applier, trigger, events, this::applied, () -> !isEnding() && appliedIndex > 0);
     }
 
     /**
@@ -272,7 +273,8 @@ public final class ApplyLane {
      * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done},
      * or {@code lost} if the snapshot is damaged.
      */
-    public void restore(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+    public void restore(
+            SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
         lane.execute(() -> {
             if (isEnding()) {
                 return;

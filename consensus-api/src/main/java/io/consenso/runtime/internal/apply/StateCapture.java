@@ -74,7 +74,15 @@ public final class StateCapture {
     }
 
     /** @param hasState whether an entry is applied, and the lane is not ending */
-    StateCapture(ReplicaContext context, Host.Lane lane, ReplicatedState machine, Applier applier, SnapshotTrigger trigger, Events events, Supplier<LogPosition> position, BooleanSupplier hasState) {
+    StateCapture(
+            ReplicaContext context,
+            Host.Lane lane,
+            ReplicatedState machine,
+            Applier applier,
+            SnapshotTrigger trigger,
+            Events events,
+            Supplier<LogPosition> position,
+            BooleanSupplier hasState) {
         this.context = context;
         host = context.node().host();
         callbacks = context.callbacks();

@@ -36,7 +36,11 @@ public final class FrameSender {
 
     private int routesRevision;
 
-    private record Route(PeerId to, long addressee, WriteCounts.@Nullable Seen seen, @Nullable Route next) {}
+    private record Route(
+            PeerId to,
+            long addressee,
+            WriteCounts.@Nullable Seen seen,
+            @Nullable Route next) {}
 
     /** A frame whose receiver is determined but whose content is not encoded yet. */
     public record Prepared<T>(PeerId to, Bytes prefix, T message, Function<T, Frame> encoding) {
@@ -63,7 +67,8 @@ public final class FrameSender {
     public <M> Prepared<M> prepare(Ready.Send<M> send, Function<M, Frame> encoding, long writeCount, byte last) {
         Route route = route(send.to());
         long seen = route.seen == null ? 0 : route.seen.count(route.addressee);
-        Bytes prefix = Envelope.prefix(Envelope.Kind.ENGINE, stored.storageId(), route.addressee, version, writeCount, seen, last);
+        Bytes prefix = Envelope.prefix(
+                Envelope.Kind.ENGINE, stored.storageId(), route.addressee, version, writeCount, seen, last);
         return new Prepared<>(send.to(), prefix, send.message(), encoding);
     }
 

@@ -45,7 +45,8 @@ public final class LogMemory {
      */
     public boolean tryReserve(List<Entry> entries, List<Entry> requested) {
         long size = Entry.sizeOf(entries);
-        long bytes = size + Entry.sizeOf(requested) + (long) (entries.size() + requested.size()) * LogTail.ENTRY_COST_BYTES;
+        long bytes =
+                size + Entry.sizeOf(requested) + (long) (entries.size() + requested.size()) * LogTail.ENTRY_COST_BYTES;
         if ((size > 0 && tail.isFullWith(receivedBytes)) || !unsynced.tryAcquire(bytes)) {
             return false;
         }

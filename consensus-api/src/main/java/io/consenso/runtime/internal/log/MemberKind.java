@@ -54,7 +54,8 @@ public enum MemberKind {
     /** Throws {@link ConsensusException.NotLeader} if the replica serves neither commands nor queries. */
     public void requireServes(PeerId self, Supplier<Optional<PeerId>> leader) {
         if (!hasState()) {
-            throw new ConsensusException.NotLeader(self + " is a witness, which stores no commands; use another replica", leader.get());
+            throw new ConsensusException.NotLeader(
+                    self + " is a witness, which stores no commands; use another replica", leader.get());
         }
     }
 

@@ -74,9 +74,10 @@ public final class ReplicaLog {
         if (seenCount > writeCount) {
             // If this write fails, the peer reports the loss again after the restart.
             write(stored.withNewId(context.host().random().nextLong() | 1), false, failure -> {}, () -> {});
-            throw new IllegalStateException("the storage of " + context.self() + " lacks writes that it has confirmed to "
-                    + peer + "; it is probably an old copy. Start the replica again, then call replaceStorage("
-                    + context.self() + ") on the leader");
+            throw new IllegalStateException(
+                    "the storage of " + context.self() + " lacks writes that it has confirmed to "
+                            + peer + "; it is probably an old copy. Start the replica again, then call replaceStorage("
+                            + context.self() + ") on the leader");
         }
     }
 

@@ -65,7 +65,8 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
         known.add(context.self());
         boolean fits = ofSnapshot.isPresent()
                 ? setup.founders().equals(ofSnapshot)
-                : setup.founders().filter(given -> fits(given, known, context.formWithout()))
+                : setup.founders()
+                        .filter(given -> fits(given, known, context.formWithout()))
                         .isPresent();
         if (!fits) {
             throw new IllegalArgumentException("this storage has data of a group with the voters "

@@ -291,12 +291,15 @@ public final class StoredState {
     /** Appends the two fields that an append changes to the others, as the generated code would write them. */
     private Bytes encode() {
         long offset = counts.countHardState();
-        int engineBytes = engine.isPresent() ? 1 + Varints.size(engine.get().length()) + engine.get().length() : 0;
+        int engineBytes = engine.isPresent()
+                ? 1 + Varints.size(engine.get().length()) + engine.get().length()
+                : 0;
         byte[] encoded = Arrays.copyOf(cachedFields, cachedFields.length + engineBytes + 1 + Varints.size(offset));
         int at = cachedFields.length;
         if (engine.isPresent()) {
             encoded[at] = ENGINE_TAG;
-            engine.get().copyTo(encoded, Varints.put(encoded, at + 1, engine.get().length()));
+            engine.get()
+                    .copyTo(encoded, Varints.put(encoded, at + 1, engine.get().length()));
             at += engineBytes;
         }
         encoded[at] = WRITE_OFFSET_TAG;

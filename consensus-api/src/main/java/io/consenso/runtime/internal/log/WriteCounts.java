@@ -64,7 +64,8 @@ public final class WriteCounts {
         long truncated = Math.max(0, lastIndex + 1 - change.truncateFrom().orElse(Long.MAX_VALUE));
         offset += truncated;
         // A compaction alone is not synced.
-        boolean skips = change.compactTo().isPresent() && change.compactTo().get().index() > lastIndex;
+        boolean skips =
+                change.compactTo().isPresent() && change.compactTo().get().index() > lastIndex;
         boolean isDue = !change.entries().isEmpty() && lastIndex - storedAtIndex >= STORED_EVERY;
         if (isDue) {
             storedAtIndex = lastIndex;

@@ -62,7 +62,13 @@ public final class CurrentEngine<M> {
     private long handedToApply;
 
     /** @param restored the snapshot that the state machine has restored */
-    CurrentEngine(LoopParts<M> parts, GroupFormation formation, SnapshotDemand demand, Pacing pacing, ReadAhead readAhead, Optional<SnapshotMeta> restored) {
+    CurrentEngine(
+            LoopParts<M> parts,
+            GroupFormation formation,
+            SnapshotDemand demand,
+            Pacing pacing,
+            ReadAhead readAhead,
+            Optional<SnapshotMeta> restored) {
         this.parts = parts;
         context = parts.context();
         setup = parts.setup();
@@ -125,8 +131,8 @@ public final class CurrentEngine<M> {
     }
 
     private void beginRepair(StoredDamage.Peers peers) {
-        Repair.Parts tools =
-                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
+        Repair.Parts tools = new Repair.Parts(
+                context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
         Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
@@ -157,7 +163,9 @@ public final class CurrentEngine<M> {
     /** Returns whether this replica is a member, as far as it knows. Any thread. */
     public boolean isMember() {
         Membership members = progress.membership();
-        return founders.isPresent() && log.stored().peers().isListed() && !formation.removals().isRemovedAfter(members);
+        return founders.isPresent()
+                && log.stored().peers().isListed()
+                && !formation.removals().isRemovedAfter(members);
     }
 
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */
@@ -180,7 +188,8 @@ public final class CurrentEngine<M> {
      * Snapshot lane.
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
-        long compactTo = Math.min(kept.trailingFrom(), parts.snapshots().server().servedIndex(kept.servedFrom()));
+        long compactTo =
+                Math.min(kept.trailingFrom(), parts.snapshots().server().servedIndex(kept.servedFrom()));
         parts.lane().submit(() -> engine.snapshotTaken(meta, compactTo));
     }
 

@@ -89,7 +89,12 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         memory = wiring.memory();
         formation = wiring.formation();
         supplier = wiring.supplier();
-        lostStorage = new LostStorage(context, log.stored(), formation, flush, peer -> wiring.current().get().forgotten(peer));
+        lostStorage = new LostStorage(
+                context,
+                log.stored(),
+                formation,
+                flush,
+                peer -> wiring.current().get().forgotten(peer));
     }
 
     @Override
@@ -221,7 +226,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                 current.beginIfMember();
             }
             case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
-            case SLEEP -> pacing.onSleepRequest(from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
+            case SLEEP ->
+                pacing.onSleepRequest(
+                        from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
@@ -230,7 +237,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     /** Records the sender of a message, so that its next envelopes need no checks. */
     private void note(PeerId from, Envelope envelope, Bytes frame) {
-        WriteCounts.Seen count = log.stored().counts().heard(from, envelope.storageId(), envelope.disks().ownCount());
+        WriteCounts.Seen count = log.stored()
+                .counts()
+                .heard(from, envelope.storageId(), envelope.disks().ownCount());
         log.stored().peers().heardRemoved(from, envelope.storageId());
         if (count != null && pacing.hasNoted(from) && formation.fence().onlyChecks()) {
             boolean isLeader = current.progress().leader().equals(Optional.of(from));
@@ -261,7 +270,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
         if (request.hasNeed()) {
-            supplier.onNeed(from, request.getNeed(), current.get(), current.progress().commitIndex());
+            supplier.onNeed(
+                    from, request.getNeed(), current.get(), current.progress().commitIndex());
         } else {
             inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
                     .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);

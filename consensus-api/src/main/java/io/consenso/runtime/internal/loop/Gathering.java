@@ -55,7 +55,9 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
     private void awaitPause() {
         long start = host.nanoTime();
         long now = start;
-        for (int i = 0; i < YIELDS_MAX && now - joinedAtNanos.get() < PAUSE_NANOS && now - start < WAIT_NANOS_MAX; i++) {
+        for (int i = 0;
+                i < YIELDS_MAX && now - joinedAtNanos.get() < PAUSE_NANOS && now - start < WAIT_NANOS_MAX;
+                i++) {
             Thread.yield();
             now = host.nanoTime();
         }

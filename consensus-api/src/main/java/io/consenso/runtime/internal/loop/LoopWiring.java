@@ -38,13 +38,25 @@ record LoopWiring<M>(
         LogMemory memory = new LogMemory(budget, tail, wake);
         ReadAhead readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         Ordering ordering = new Ordering(parts, memory);
-        SnapshotDemand demand = new SnapshotDemand(context.host(), parts.apply(), parts.snapshots().store(), tail, wake);
+        SnapshotDemand demand = new SnapshotDemand(
+                context.host(), parts.apply(), parts.snapshots().store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, parts.setup(), parts.frames(), parts.apply(), demand);
-        GroupFormation formation = new GroupFormation(context, parts.setup(), parts.log().stored(), parts.frames());
+        GroupFormation formation =
+                new GroupFormation(context, parts.setup(), parts.log().stored(), parts.frames());
         Pacing pacing = new Pacing(parts);
         CurrentEngine<M> current = new CurrentEngine<>(parts, formation, demand, pacing, readAhead, restored);
         GroupEntries groupEntries = new GroupEntries(parts, ordering, supplier);
         Operations operations = new Operations(parts, current, demand, formation.invitations(), groupEntries);
-        return new LoopWiring<>(new ShortPath(parts.log().stored().peers()), current, ordering, groupEntries, operations, pacing, memory, readAhead, formation, supplier);
+        return new LoopWiring<>(
+                new ShortPath(parts.log().stored().peers()),
+                current,
+                ordering,
+                groupEntries,
+                operations,
+                pacing,
+                memory,
+                readAhead,
+                formation,
+                supplier);
     }
 }

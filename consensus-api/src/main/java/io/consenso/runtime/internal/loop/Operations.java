@@ -40,7 +40,12 @@ public final class Operations {
     private final LocalRequests requests;
     private final LeadershipTransfer transfer;
 
-    Operations(LoopParts<?> parts, CurrentEngine<?> current, SnapshotDemand demand, Invitations invitations, GroupEntries groupEntries) {
+    Operations(
+            LoopParts<?> parts,
+            CurrentEngine<?> current,
+            SnapshotDemand demand,
+            Invitations invitations,
+            GroupEntries groupEntries) {
         this.parts = parts;
         this.current = current;
         this.demand = demand;
@@ -48,7 +53,8 @@ public final class Operations {
         this.groupEntries = groupEntries;
         ReplicaContext context = parts.context();
         EngineFactory<?> protocol = parts.setup().engine();
-        changes = new MembershipRequests(context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
+        changes = new MembershipRequests(
+                context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
         space = new DiskSpace(context, protocol);
         kind = parts.setup().kind();
         tail = parts.log().tail();
@@ -160,7 +166,9 @@ public final class Operations {
 
     /** Completes what a poll has decided. */
     void follow(Progress progress, long nowNanos) {
-        parts.requests().remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
+        parts.requests()
+                .remote()
+                .follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, nowNanos);
         changes.follow(progress, nowNanos);
     }

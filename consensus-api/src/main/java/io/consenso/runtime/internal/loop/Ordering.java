@@ -91,8 +91,13 @@ public final class Ordering {
         requests = parts.requests();
         proposals = requests.proposals();
         own = requests.session();
-        entries = parts.apply().replication().newEntryMaker((atIndex, work, whenExecuted) -> parts.apply()
-                .execute(atIndex, work, prepared -> parts.lane().submitRoutine(() -> whenExecuted.accept(prepared))));
+        entries = parts.apply()
+                .replication()
+                .newEntryMaker((atIndex, work, whenExecuted) -> parts.apply()
+                        .execute(
+                                atIndex,
+                                work,
+                                prepared -> parts.lane().submitRoutine(() -> whenExecuted.accept(prepared))));
         random = context.host().random();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
@@ -322,9 +327,7 @@ public final class Ordering {
                 && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
             bytes += addAwaited(dequeue(), blocks);
         }
-        return blocks.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Work(stamp(), random.nextLong(), blocks));
+        return blocks.isEmpty() ? Optional.empty() : Optional.of(new Work(stamp(), random.nextLong(), blocks));
     }
 
     /**

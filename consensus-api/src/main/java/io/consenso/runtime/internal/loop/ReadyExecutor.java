@@ -63,7 +63,8 @@ final class ReadyExecutor<M> {
         if (pacing.isAsleep() && before.role() == Role.LEADER && !operations.isReplicaIdle(false)) {
             pacing.wakeLeader(nowNanos);
         }
-        pacing.chooseSpeed(ready, log.tail().lastIndex(), !shortPath.isSteady() && operations.isChangingMembers(), nowNanos);
+        pacing.chooseSpeed(
+                ready, log.tail().lastIndex(), !shortPath.isSteady() && operations.isChangingMembers(), nowNanos);
         sendNow(ready.sendNow(), nowNanos);
         write(ready, change);
         current.polled(ready.progress());

@@ -32,7 +32,13 @@ final class ShortPath {
     private int sendersRevision;
 
     /** The last accepted envelope of a peer's engine. */
-    record KnownSender(PeerId peer, Envelope.Constants constants, long storageId, WriteCounts.Seen count, boolean isLeader, @Nullable KnownSender next) {}
+    record KnownSender(
+            PeerId peer,
+            Envelope.Constants constants,
+            long storageId,
+            WriteCounts.Seen count,
+            boolean isLeader,
+            @Nullable KnownSender next) {}
 
     ShortPath(PeerStorages peers) {
         this.peers = peers;
@@ -67,7 +73,9 @@ final class ShortPath {
                 && Objects.equals(before.leader(), after.leader())
                 && Objects.equals(before.membership(), after.membership());
         leaveUnless(isSame);
-        if (after.successor().isPresent() || after.fetch().isPresent() || !after.refused().isEmpty()) {
+        if (after.successor().isPresent()
+                || after.fetch().isPresent()
+                || !after.refused().isEmpty()) {
             attend();
         }
         return isSame;
@@ -112,6 +120,7 @@ final class ShortPath {
         if (first == null || first.peer.equals(peer)) {
             return first == null ? null : first.next;
         }
-        return new KnownSender(first.peer, first.constants, first.storageId, first.count, first.isLeader, without(first.next, peer));
+        return new KnownSender(
+                first.peer, first.constants, first.storageId, first.count, first.isLeader, without(first.next, peer));
     }
 }

@@ -48,11 +48,7 @@ public final class GroupFormation {
      *
      * @param setup the configuration that all members must share
      */
-    public GroupFormation(
-            ReplicaContext context,
-            GroupSetup<?> setup,
-            StoredState stored,
-            FrameSender frames) {
+    public GroupFormation(ReplicaContext context, GroupSetup<?> setup, StoredState stored, FrameSender frames) {
         this.context = context;
         this.stored = stored;
         peers = stored.peers();

@@ -42,7 +42,12 @@ public final class Introductions {
     /** The peers that know a lost storage of this replica, with the id of that storage. They must learn the new one. */
     private final Map<PeerId, Long> toReplace = new LinkedHashMap<>();
 
-    Introductions(ReplicaContext context, GroupSetup<?> setup, StoredState stored, FrameSender frames, MemberAddresses addresses) {
+    Introductions(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            StoredState stored,
+            FrameSender frames,
+            MemberAddresses addresses) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;
@@ -115,7 +120,8 @@ public final class Introductions {
 
     /** Returns whether the peer belongs to the same group, or wants to join it. */
     boolean isSameGroup(PeerId from, Introduction introduction) {
-        boolean isSame = introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : stored.isMember();
+        boolean isSame =
+                introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : stored.isMember();
         long own = context.identity().groupId();
         isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
         if (!isSame && group().isPresent() && introduction.hasGroup() && isNewMismatch(from)) {

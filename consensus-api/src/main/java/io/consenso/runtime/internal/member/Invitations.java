@@ -61,7 +61,14 @@ public final class Invitations {
 
     private volatile boolean isComplete;
 
-    Invitations(ReplicaContext context, GroupSetup<?> setup, StoredState stored, FrameSender frames, MemberAddresses addresses, Introductions introductions, Confirmations confirmations) {
+    Invitations(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            StoredState stored,
+            FrameSender frames,
+            MemberAddresses addresses,
+            Introductions introductions,
+            Confirmations confirmations) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;
@@ -165,7 +172,8 @@ public final class Invitations {
         Set<PeerId> others = new TreeSet<>(invited.keySet());
         others.addAll(unlisted);
         for (PeerId peer : stored.isMember() ? peers.peersWith(others) : founders()) {
-            if (!peer.equals(context.self()) && (!hasAnswered(peer) || (stored.isMember() && addresses.needsReplyOf(peer)))) {
+            if (!peer.equals(context.self())
+                    && (!hasAnswered(peer) || (stored.isMember() && addresses.needsReplyOf(peer)))) {
                 missing.add(peer);
             }
         }

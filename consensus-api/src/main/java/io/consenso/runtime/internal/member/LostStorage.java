@@ -31,7 +31,12 @@ public final class LostStorage {
      * @param beforeReplaced called before a peer's lost storage is replaced
      * @param onReplaced called after a peer's lost storage was replaced, because the promises of that peer are lost
      */
-    public LostStorage(ReplicaContext context, StoredState stored, GroupFormation formation, Runnable beforeReplaced, Consumer<PeerId> onReplaced) {
+    public LostStorage(
+            ReplicaContext context,
+            StoredState stored,
+            GroupFormation formation,
+            Runnable beforeReplaced,
+            Consumer<PeerId> onReplaced) {
         this.context = context;
         this.stored = stored;
         peers = stored.peers();

@@ -197,8 +197,8 @@ public final class MembershipRequests {
 
     private void invite(Request request, Progress progress) {
         request.refusal = request.returning
-                .filter(peer ->
-                        peer.equals(context.self()) || stored.peers().storageOf(peer).isEmpty())
+                .filter(peer -> peer.equals(context.self())
+                        || stored.peers().storageOf(peer).isEmpty())
                 .map(peer -> "the group knows no lost storage of " + peer);
         if (request.refusal.isPresent()) {
             return;
@@ -274,16 +274,17 @@ public final class MembershipRequests {
      */
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
-        unknown.removeIf(
-                peer -> peer.equals(context.self()) || stored.peers().storageOf(peer).isPresent());
+        unknown.removeIf(peer ->
+                peer.equals(context.self()) || stored.peers().storageOf(peer).isPresent());
         request.returning.filter(peer -> invitations.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
 
     private Membership withStorageIds(Membership requested) {
         return with(requested, (peer, member) -> {
-            OptionalLong known =
-                    peer.equals(context.self()) ? OptionalLong.of(stored.storageId()) : stored.peers().storageOf(peer);
+            OptionalLong known = peer.equals(context.self())
+                    ? OptionalLong.of(stored.storageId())
+                    : stored.peers().storageOf(peer);
             return new Member(member.number(), known.orElse(member.storageId()), member.address(), member.isWitness());
         });
     }

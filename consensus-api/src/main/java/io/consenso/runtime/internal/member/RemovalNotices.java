@@ -45,7 +45,9 @@ public final class RemovalNotices {
         if (membershipIndex > Math.max(removedAt, peers.membershipIndex())) {
             removedAt = membershipIndex;
             LOG.info(
-                    "{}: was removed from the group, according to {}; this replica can be stopped", context.name(), from);
+                    "{}: was removed from the group, according to {}; this replica can be stopped",
+                    context.name(),
+                    from);
         }
     }
 

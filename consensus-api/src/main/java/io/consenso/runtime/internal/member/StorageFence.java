@@ -28,7 +28,12 @@ public final class StorageFence {
     private final Invitations invitations;
     private final GroupIdInquiry inquiry;
 
-    StorageFence(ReplicaContext context, GroupSetup<?> setup, StoredState stored, FrameSender frames, Invitations invitations) {
+    StorageFence(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            StoredState stored,
+            FrameSender frames,
+            Invitations invitations) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;

@@ -112,8 +112,9 @@ public final class VersionAgreement {
             if (version == null) {
                 return Optional.of("the version of " + peer + " is unknown");
             } else if (!version.includes(needed)) {
-                return Optional.of("the group uses " + SupportedVersion.describe(needed) + ", but " + peer + " only supports "
-                        + SupportedVersion.describe(version) + "; start it with " + SupportedVersion.remedy(needed, version));
+                return Optional.of("the group uses " + SupportedVersion.describe(needed) + ", but " + peer
+                        + " only supports " + SupportedVersion.describe(version) + "; start it with "
+                        + SupportedVersion.remedy(needed, version));
             }
         }
         return Optional.empty();

@@ -98,7 +98,8 @@ public final class LogLane {
      *
      * @param isParallel whether the calling thread has other work to do during the write
      */
-    public void write(String group, Log.Batch batch, boolean isParallel, Runnable onDurable, Consumer<Throwable> onFailure) {
+    public void write(
+            String group, Log.Batch batch, boolean isParallel, Runnable onDurable, Consumer<Throwable> onFailure) {
         synchronized (this) {
             waiting.add(new Write(new GroupBatch(group, batch), onDurable, onFailure));
             if (waiting.size() == 1) {

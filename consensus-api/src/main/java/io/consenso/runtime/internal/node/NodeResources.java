@@ -25,8 +25,10 @@ public record NodeResources(
         ClientMemory clientMemory,
         AtomicLong cachedBytes,
         AtomicInteger awakeGroups) {
-    public static NodeResources of(AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
-        return new NodeResources(addresses, storage, host, log, budget, new ClientMemory(budget), new AtomicLong(), new AtomicInteger());
+    public static NodeResources of(
+            AddressBook addresses, Storage storage, Host host, LogLane log, MemoryBudget budget) {
+        return new NodeResources(
+                addresses, storage, host, log, budget, new ClientMemory(budget), new AtomicLong(), new AtomicInteger());
     }
 
     public PeerId self() {

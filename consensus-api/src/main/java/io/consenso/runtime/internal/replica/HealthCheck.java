@@ -22,7 +22,10 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts) {
     Optional<String> damage() {
         return parts.isClosed()
                 ? Optional.empty()
-                : parts.loop.engine().repair().or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
+                : parts.loop
+                        .engine()
+                        .repair()
+                        .or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
     }
 
     private Optional<String> problem() {

@@ -66,11 +66,17 @@ final class ReplicaAssembly {
         ReplicaOptions options = context.options();
         new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());
         Log stored = context.storage().log(context.group());
-        StoredState state = new StoredState(stored.hardState(), context.storage().storageId(), setup.engine().name());
+        StoredState state = new StoredState(
+                stored.hardState(),
+                context.storage().storageId(),
+                setup.engine().name());
         StartChecks checks = new StartChecks(context, setup, state);
         checks.requireSettings();
         context.identity().learn(state.groupId());
-        LOG.info("{}: {}", context.name(), setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
+        LOG.info(
+                "{}: {}",
+                context.name(),
+                setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         LogTail tail = new LogTail(
                 stored,
@@ -97,7 +103,8 @@ final class ReplicaAssembly {
             snapshots = Snapshots.of(context, setup.kind(), store, frames, new FromSnapshots());
             log = new ReplicaLog(context, state, tail);
             loop = new ReplicaLoop<>(
-                    new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots), newest.map(SnapshotStore.Stored::meta));
+                    new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots),
+                    newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
             // The restored sessions draw from the budget.
             apply.close();

@@ -45,7 +45,8 @@ public final class RunningReplica implements ServedReplica {
     private final Supplier<Optional<PeerId>> leader;
 
     /** Restores the newest snapshot and starts the replica. */
-    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication) throws IOException {
+    public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication)
+            throws IOException {
         this.context = context;
         this.setup = setup;
         parts = new ReplicaAssembly(context, setup, replication);
@@ -86,7 +87,8 @@ public final class RunningReplica implements ServedReplica {
             setup.kind().requireServes(context.self(), leader);
             if (mode.history().isPresent()) {
                 ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
-                return new HistoryQuery(context.identity(), mode.history().get(), query).run(bytes -> query(bytes, atIndex, remoteCheck));
+                return new HistoryQuery(context.identity(), mode.history().get(), query)
+                        .run(bytes -> query(bytes, atIndex, remoteCheck));
             }
             long now = context.host().nanoTime();
             Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
@@ -132,7 +134,9 @@ public final class RunningReplica implements ServedReplica {
             Membership requested, Optional<PeerId> returning, boolean isForced) {
         CompletableFuture<Membership> future = new CompletableFuture<>();
         try {
-            loop.operations().changeMembership(new MembershipRequests.Request(requested, returning, isForced, future, deadline()));
+            loop.operations()
+                    .changeMembership(
+                            new MembershipRequests.Request(requested, returning, isForced, future, deadline()));
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }

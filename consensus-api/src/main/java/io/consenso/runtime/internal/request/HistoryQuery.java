@@ -21,7 +21,8 @@ public record HistoryQuery(KnownIdentity identity, GroupIdentity history, Bytes 
      * @param atIndex runs a query after the index of the position is applied
      */
     public CompletableFuture<Bytes> run(Function<Bytes, CompletableFuture<Bytes>> atIndex) {
-        if (identity.get().filter(own -> own.confirms(history) || own.differsFrom(history))
+        if (identity.get()
+                .filter(own -> own.confirms(history) || own.differsFrom(history))
                 .isPresent()) {
             return queryIfConfirmed(atIndex);
         }

@@ -325,7 +325,8 @@ public final class Proposals {
                 throw new IllegalStateException("command " + head + " was skipped, but " + first + " is answered");
             }
             answers = new Answers(
-                    removeUpTo(Math.min(tail, first + replies.size())), skip == 0 ? replies : replies.subList(skip, replies.size()));
+                    removeUpTo(Math.min(tail, first + replies.size())),
+                    skip == 0 ? replies : replies.subList(skip, replies.size()));
             answering = answers;
             announcement.answered(answers.commands.size());
             sendMore = whenAnswered;

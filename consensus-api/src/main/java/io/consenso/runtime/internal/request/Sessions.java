@@ -245,7 +245,9 @@ public final class Sessions {
         }
         // A session that is used or gets a reply later is due later.
         long oldestUse = holders.isEmpty() ? timeMillis : holders.first().lastTimeMillis;
-        checkAtMillis = Math.min(oldestUse + REPLY_MILLIS_MAX, byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().expiryMillis());
+        checkAtMillis = Math.min(
+                oldestUse + REPLY_MILLIS_MAX,
+                byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().expiryMillis());
     }
 
     /** Removes the session with the nonce of this request. Returns its id if it existed. */

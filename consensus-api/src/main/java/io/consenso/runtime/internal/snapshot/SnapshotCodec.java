@@ -63,7 +63,8 @@ public final class SnapshotCodec {
      *
      * @param in the content of the snapshot after the header
      */
-    public static void readState(SnapshotHeader header, ReplicatedState machine, InputStream in, End end) throws IOException {
+    public static void readState(SnapshotHeader header, ReplicatedState machine, InputStream in, End end)
+            throws IOException {
         if (!header.getCompressed()) {
             machine.restore(in);
             return;

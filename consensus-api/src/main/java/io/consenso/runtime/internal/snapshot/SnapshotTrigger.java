@@ -112,8 +112,7 @@ public final class SnapshotTrigger {
         Extent before = marksBefore.captured();
         long entryBytes = (appliedBytes - before.bytes()) / Math.max(1, appliedIndex - before.index());
         long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
-        return new Kept(
-                Math.max(0, appliedIndex - trailing), marks.keptFrom().index());
+        return new Kept(Math.max(0, appliedIndex - trailing), marks.keptFrom().index());
     }
 
     /** Returns whether a snapshot is due, unless one is in progress. */

@@ -18,7 +18,8 @@ import java.util.concurrent.Future;
  * @param server sends snapshots to peers
  * @param transfer fetches snapshots from peers
  */
-public record Snapshots(IntactSnapshots store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
+public record Snapshots(
+        IntactSnapshots store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
     /** Connects the snapshots to the rest of the replica. */
     public interface Events {
         Progress progress();

@@ -26,7 +26,8 @@ import java.util.List;
  * @param slowdown that of the sender's {@link EngineClock}, in frames of the engine
  * @param content a slice of the frame
  */
-public record Envelope(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown, Bytes content) {
+public record Envelope(
+        Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown, Bytes content) {
     /** The frame may be processed with any storage of the receiver. */
     public static final long ANY_STORAGE = 0;
 
@@ -116,17 +117,28 @@ public record Envelope(Kind kind, long storageId, long addressee, Version versio
 
     /** Returns a prefix with the state of the sender. The slowdown and the flags for space share the last byte. */
     public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown) {
-        return prefix(kind, storageId, addressee, version, disks.ownCount(), disks.seenCount(), lastByte(slowdown, disks.space()));
+        return prefix(
+                kind,
+                storageId,
+                addressee,
+                version,
+                disks.ownCount(),
+                disks.seenCount(),
+                lastByte(slowdown, disks.space()));
     }
 
     /** Does the same without objects for the arguments. */
-    public static Bytes prefix(Kind kind, long storageId, long addressee, Version version, long ownCount, long seenCount, byte last) {
+    public static Bytes prefix(
+            Kind kind, long storageId, long addressee, Version version, long ownCount, long seenCount, byte last) {
         byte[] prefix = new byte[LENGTH];
         prefix[0] = kind.code;
         LONG.set(prefix, STORAGE_AT, storageId);
         LONG.set(prefix, ADDRESSEE_AT, addressee);
         // The next field overwrites the rest.
-        LONG.set(prefix, VERSION_AT, (long) version.library() << 48 | Integer.toUnsignedLong(version.application()) << 16);
+        LONG.set(
+                prefix,
+                VERSION_AT,
+                (long) version.library() << 48 | Integer.toUnsignedLong(version.application()) << 16);
         LONG.set(prefix, OWN_COUNT_AT, ownCount);
         LONG.set(prefix, SEEN_COUNT_AT, seenCount);
         prefix[LENGTH - 1] = last;

@@ -109,7 +109,8 @@ final class PlainEntries {
         long time = field(TIME);
         long seed = 0;
         if (limit - position > Long.BYTES && skip(SEED)) {
-            seed = Long.reverseBytes(payload.slice(position, position + Long.BYTES).toLong());
+            seed = Long.reverseBytes(
+                    payload.slice(position, position + Long.BYTES).toLong());
             position += Long.BYTES;
         }
         List<CommandBlock> blocks = new ArrayList<>(1);
@@ -124,7 +125,8 @@ final class PlainEntries {
             if (position != blockEnd || bytes > payload.length() - commandsAt) {
                 return null;
             }
-            blocks.add(CommandBlock.of(session, floor, first, attempt, payload.slice(commandsAt, commandsAt + (int) bytes)));
+            blocks.add(CommandBlock.of(
+                    session, floor, first, attempt, payload.slice(commandsAt, commandsAt + (int) bytes)));
             commandsAt += (int) bytes;
             limit = headerEnd;
         }

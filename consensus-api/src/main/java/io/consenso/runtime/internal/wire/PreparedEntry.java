@@ -14,4 +14,5 @@ import java.util.List;
  * @param blocks the blocks of the entry; empty if there is nothing to order
  * @param left the remaining commands for the following entry, in order
  */
-public record PreparedEntry(long timeMillis, long seed, long base, List<CommandBlock> blocks, List<CommandBlock> left) {}
+public record PreparedEntry(
+        long timeMillis, long seed, long base, List<CommandBlock> blocks, List<CommandBlock> left) {}

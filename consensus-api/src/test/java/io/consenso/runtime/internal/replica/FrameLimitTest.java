@@ -61,7 +61,11 @@ final class FrameLimitTest {
     }
 
     private static void assertRefused(
-            int frameBytesMax, ReplicaOptions options, ReplicationStyle replication, long entriesBytesMax, String option) {
+            int frameBytesMax,
+            ReplicaOptions options,
+            ReplicationStyle replication,
+            long entriesBytesMax,
+            String option) {
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> new FrameLimit(frameBytesMax).require(options, replication, new Sizes(entriesBytesMax)))
