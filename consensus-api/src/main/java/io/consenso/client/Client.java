@@ -209,7 +209,7 @@ public final class Client implements AutoCloseable {
             }
         });
         if (submissions.add(call) && isDroppable) {
-            var alsoUnused = call.future.whenComplete((value, failure) -> {
+            var unusedToo = call.future.whenComplete((value, failure) -> {
                 submissions.release(call);
                 answer.cancel(false);
             });

@@ -112,7 +112,7 @@ final class SystemHost implements Host {
         /** Created in advance: if an allocation failed after the lane has become busy, it would never run again. */
         private final Runnable toPool = this::submit;
 
-        private final Runnable inPool = () -> run(Integer.MAX_VALUE);
+        private final Runnable inPool = this::runAll;
         private final Runnable borrowed = this::runBorrowed;
 
         // Guarded by this.
@@ -301,6 +301,10 @@ final class SystemHost implements Host {
 
         private void submit() {
             threads().execute(inPool);
+        }
+
+        private void runAll() {
+            run(Integer.MAX_VALUE);
         }
 
         private void run(int tasksMax) {

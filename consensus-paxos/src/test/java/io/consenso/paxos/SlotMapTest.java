@@ -17,7 +17,7 @@ class SlotMapTest {
         SlotMap<Integer> map = new SlotMap<>();
         TreeMap<Long, Integer> model = new TreeMap<>();
         for (int step = 0; step < 5_000; step++) {
-            long slot = 1 + step / 8 + random.nextInt(step < 2_000 ? 6 : 400);
+            long slot = 1L + step / 8 + random.nextInt(step < 2_000 ? 6 : 400);
             if (step % 1_000 == 0) {
                 map.clear();
                 model.clear();

@@ -114,7 +114,7 @@ final class RuntimeLimitMutants {
                         "A leader proposes a refused entry again, and not the commands before it.",
                         "Ordering",
                         "// The engine has room again after one of its next inputs.",
-                        "unaccepted.clear(); proposals.resend();",
+                        "unaccepted.clear(); proposals.sessionExpired();",
                         "ReplicaProposalTest#commandsAreLoggedOnceThoughTheEngineRefusesEntries"),
                 mutant(
                         "preferred-leader-ignored",

@@ -377,7 +377,7 @@ final class RuntimeMutants {
                         "The log is compacted only when the state machine has restored the snapshot.",
                         "ApplyLane",
                         "restoreNow(store, snapshot); applier.answerFromRestored();",
-                        "if (applied.index() == 0) { restoreNow(store, snapshot); } else { applied = snapshot.meta().position(); } applier.answerFromRestored();"));
+                        "if (appliedIndex == 0) { restoreNow(store, snapshot); } else { reach(snapshot.meta().index(), snapshot.meta().epoch()); } applier.answerFromRestored();"));
     }
 
     private static List<Mutant> liveness() {

@@ -62,7 +62,7 @@ public final class ApplyLane {
     private final ReplicaHost.HaltingLane lane;
     private final Runnable applyingCommitted;
     private final Runnable runningHandedOver;
-    private final Consumer<Entry> announcing = entry -> reach(entry.index(), entry.epoch());
+    private final Consumer<Entry> announcing = this::reach;
     private final Events events;
 
     private final Histogram latency = new Histogram();
@@ -403,8 +403,12 @@ public final class ApplyLane {
         }
         capture.applied(entry);
         if (appliedIndex != entry.index()) {
-            reach(entry.index(), entry.epoch());
+            reach(entry);
         }
+    }
+
+    private void reach(Entry entry) {
+        reach(entry.index(), entry.epoch());
     }
 
     private void reach(long index, long epoch) {

@@ -41,7 +41,7 @@ public sealed interface ReplicationStyle {
 
     /** The step of a leader that needs the state machine. It does not change the state. Apply lane only. */
     interface Preparation {
-        /** @param changedAt the last entry that has changed the state */
+        /** Prepares an entry. The state has last changed at the entry {@code changedAt}. */
         PreparedEntry prepare(Work work, long changedAt) throws MalformedFrameException;
     }
 

@@ -355,8 +355,9 @@ public final class LogTail implements LogView {
     }
 
     private void dropFirst() {
-        forget(memoryFrom);
-        memoryFrom++;
+        long first = memoryFrom;
+        forget(first);
+        memoryFrom = first + 1;
     }
 
     private void forget(long index) {

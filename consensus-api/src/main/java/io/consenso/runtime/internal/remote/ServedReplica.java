@@ -14,14 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls of a replica that remote clients can make. They behave like those of the public class. */
 public interface ServedReplica {
-    /** @param remoteCheck throws if the query should not run any more; null for a query of this process */
+    /**
+     * Runs a query.
+     *
+     * @param remoteCheck throws if the query should not run any more; null for a query of this process
+     */
     CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck);
 
     CompletableFuture<SnapshotMeta> checkpoint();
 
     CompletableFuture<Void> transferLeadership(PeerId to);
 
-    /** @param isForced whether the change begins even if too few of the requested voters answer */
+    /** Changes the members. A forced change begins even if too few of the requested voters answer. */
     CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced);
 
     CompletableFuture<Membership> replaceStorage(PeerId peer);

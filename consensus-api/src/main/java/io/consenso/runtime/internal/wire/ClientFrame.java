@@ -27,7 +27,7 @@ public record ClientFrame(ClientRequest request, Bytes query) {
         return Field.find(frame, ClientRequest.COMMANDS_FIELD_NUMBER).isPresent();
     }
 
-    /** @param bytesMax the maximum length of the frame without the bytes of a query */
+    /** Parses a frame that has at most {@code bytesMax} bytes besides those of a query. */
     public static ClientFrame parse(Bytes frame, long bytesMax) throws MalformedFrameException {
         Optional<Field> outer = Field.find(frame, ClientRequest.QUERY_FIELD_NUMBER);
         Optional<Field> inner =
