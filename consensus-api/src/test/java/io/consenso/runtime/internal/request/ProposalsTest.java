@@ -29,11 +29,15 @@ final class ProposalsTest {
     @Test
     void onlyTheFirstWaitingCommandWakesTheLoop() {
         assertThat(submit(false)).isEqualTo(Wake.NOW);
-        assertThat(submit(false)).isEqualTo(Wake.NONE);
+        assertThat(submit(false)).isEqualTo(Wake.JOINS);
         proposals.take(7, PLENTY);
         assertThat(submit(false)).isEqualTo(Wake.SOON);
         proposals.take(7, PLENTY);
         proposals.answer(1, replies(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+        // The callers of a shared answer probably return together.
+        assertThat(submit(false)).isEqualTo(Wake.SOON);
+        proposals.take(7, PLENTY);
+        proposals.answer(4, replies(Bytes.EMPTY));
         assertThat(submit(false)).isEqualTo(Wake.NOW);
     }
 
@@ -53,7 +57,7 @@ final class ProposalsTest {
     void aCommandDoesNotWaitForTheBatchOfAnotherThread() {
         submit(true);
         assertThat(submit(false)).isEqualTo(Wake.SOON);
-        assertThat(submit(false)).isEqualTo(Wake.NONE);
+        assertThat(submit(false)).isEqualTo(Wake.JOINS);
         assertThat(proposals.endBatch()).isFalse();
     }
 
