@@ -258,11 +258,12 @@ public final class Reads {
         return count;
     }
 
-    /** Returns whether no query needs the loop lane. */
+    /** Returns whether no query needs the loop lane. Loop lane. */
     boolean isIdle() {
         if (isWatched) {
             synchronized (this) {
-                if (unanswered.isEmpty()) {
+                // A sweep may remove a query from the unanswered ones before a run has taken it.
+                if (unanswered.isEmpty() && arrived.isEmpty() && waiting.isEmpty() && asked.isEmpty()) {
                     isWatched = false;
                     forgetLastAnswer();
                 }
