@@ -17,12 +17,16 @@ import org.junit.jupiter.api.Test;
 /** Tests on which thread the loop runs for plain calls, with a transport whose tasks the test runs. */
 class GatheringTest extends ReplicaTest {
     private final List<Runnable> tasks = new ArrayList<>();
+    private boolean isOutOfMemory;
 
     private PeerId startAfterABurst() {
         prepare(3, 1);
         cluster.transport((node, transport) -> new ForwardingTransport(transport) {
             @Override
             public boolean tryRun(Runnable task) {
+                if (isOutOfMemory) {
+                    throw new OutOfMemoryError("unable to create native thread");
+                }
                 return tasks.add(task);
             }
         });
@@ -65,6 +69,15 @@ class GatheringTest extends ReplicaTest {
         finish(leader, burst(leader, 1));
         List<CompletableFuture<Bytes>> replies = burst(leader, 1);
         assertThat(tasks).isEmpty();
+        finish(leader, replies);
+    }
+
+    @Test
+    void aBurstIsAnsweredIfTheTransportHasNoMemoryForTheTask() {
+        PeerId leader = startAfterABurst();
+        isOutOfMemory = true;
+        List<CompletableFuture<Bytes>> replies = burst(leader, 3);
+        assertThat(replies).hasSize(3);
         finish(leader, replies);
     }
 }

@@ -42,12 +42,21 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
             case NOW -> lane.wakeForRoutine();
             case SOON -> {
                 joinedAtNanos.lazySet(host.nanoTime());
-                if (!transport.tryRun(waiting)) {
+                if (!tryWaitOnTransport()) {
                     lane.wakeApartForRoutine();
                 }
             }
             case JOINS -> joinedAtNanos.lazySet(host.nanoTime());
             case NONE -> {}
+        }
+    }
+
+    /** The request is accepted, and later ones rely on this wake-up, so a lack of memory must not lose it. */
+    private boolean tryWaitOnTransport() {
+        try {
+            return transport.tryRun(waiting);
+        } catch (OutOfMemoryError e) {
+            return false;
         }
     }
 
