@@ -66,6 +66,7 @@ final class RecoverCommand implements Callable<Integer> {
         NettyOptions network = KvNode.network(id, peers, tls).build();
         List<String> command = new ArrayList<>(List.of(
                 "recover",
+                "--no-advice",
                 "--cluster=" + network.cluster(),
                 "--group=" + KvNode.GROUP,
                 "--id=" + network.self(),
@@ -79,6 +80,16 @@ final class RecoverCommand implements Callable<Integer> {
         if (yes) {
             command.add("--yes");
         }
-        return Consenso.execute("kv", command);
+        int exitCode = Consenso.execute("kv", command);
+        if (exitCode == 0) {
+            System.out.println(advice());
+        }
+        return exitCode;
+    }
+
+    private String advice() {
+        return yes
+                ? "Done. Start " + id + " as before. It is the only member. Add others with 'kv add'."
+                : "Nothing has changed. To continue with " + id + " alone, repeat the command with --yes.";
     }
 }

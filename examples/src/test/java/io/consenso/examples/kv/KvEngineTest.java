@@ -100,6 +100,38 @@ class KvEngineTest {
         }
     }
 
+    @SuppressWarnings("try") // the test uses the nodes through a socket
+    @Tag("process")
+    @Test
+    void recoverEndsWithTheAdviceForKv() throws IOException {
+        List<Integer> ports = LocalCluster.freePorts(4);
+        String peers = "a=127.0.0.1:" + ports.get(0) + ",b=127.0.0.1:" + ports.get(1);
+        try (KvNode a = KvNode.start(settings(Protocol.RAFT, "a", peers, ports.get(2), data.resolve("a")));
+                KvNode b = KvNode.start(settings(Protocol.RAFT, "b", peers, ports.get(3), data.resolve("b")));
+                Jedis jedis = new Jedis("127.0.0.1", ports.get(2), SOCKET_TIMEOUT_MILLIS)) {
+            assertThat(jedis.set("greeting", "hello")).isEqualTo("OK");
+        }
+        String recover = "recover --id=a --peers=" + peers + " --data=" + data.resolve("a");
+        assertThat(outputOf(recover))
+                .filteredOn(line -> line.startsWith("Nothing has changed."))
+                .containsExactly("Nothing has changed. To continue with a alone, repeat the command with --yes.");
+        assertThat(outputOf(recover + " --yes"))
+                .filteredOn(line -> line.startsWith("Done."))
+                .containsExactly("Done. Start a as before. It is the only member. Add others with 'kv add'.");
+    }
+
+    private static List<String> outputOf(String command) {
+        PrintStream before = System.out;
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(Kv.execute(command.split(" ", -1))).as("%s", said).isZero();
+        } finally {
+            System.setOut(before);
+        }
+        return said.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
     private static List<String> errorsOf(int exitCode, String command) {
         PrintStream before = System.err;
         ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -119,11 +151,15 @@ class KvEngineTest {
     }
 
     private KvNode.Settings settings(Protocol protocol, int peerPort, int port) {
+        return settings(protocol, "a", "a=127.0.0.1:" + peerPort, port, data);
+    }
+
+    private static KvNode.Settings settings(Protocol protocol, String id, String peers, int port, Path directory) {
         return new KvNode.Settings(
-                KvNode.network("a", "a=127.0.0.1:" + peerPort, null).build(),
+                KvNode.network(id, peers, null).build(),
                 InetSocketAddress.createUnresolved("127.0.0.1", port),
                 Optional.empty(),
-                data,
+                directory,
                 protocol.engine(Protocol.ELECTION_TIMEOUT.dividedBy(10)),
                 ReadMode.LINEARIZABLE,
                 ReplicaOptions.defaults(),
