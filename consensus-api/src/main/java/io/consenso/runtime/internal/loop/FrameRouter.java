@@ -100,10 +100,13 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     @Override
     public void onFrame(PeerId from, Bytes frame) {
         addresses.received(from);
-        if (inbox.addFrame(from, frame)) {
+        if (!inbox.addFrame(from, frame)) {
+            framesDropped.addAndGet(lane.isStopped() ? 0 : 1);
+        } else if (frame.length() <= Inbox.SMALL_FRAME_BYTES) {
             lane.wakeAfterPass();
-        } else if (!lane.isStopped()) {
-            framesDropped.incrementAndGet();
+        } else {
+            // The long frames of a pass could fill the share of the inbox.
+            lane.wakeForRoutine();
         }
     }
 

@@ -19,7 +19,7 @@ final class Inbox {
     private static final int FRAME_COST_BYTES = 160;
 
     /** Heartbeats, votes and acknowledgements are shorter. */
-    private static final int SMALL_FRAME_BYTES = 512;
+    static final int SMALL_FRAME_BYTES = 512;
 
     /** Small frames pass whatever the budget says. Only a loop that does not run collects more of them. */
     private static final int SMALL_FRAMES_BYTES_MAX = 256 << 10;
