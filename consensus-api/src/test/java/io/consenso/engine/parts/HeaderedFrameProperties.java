@@ -64,11 +64,11 @@ class HeaderedFrameProperties {
     void invalidHeaderLengthIsMalformed() {
         byte more = (byte) 0xff;
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.EMPTY))
-                .hasMessageContaining("length of the header is invalid");
+                .hasMessageContaining("the length of a value is incomplete");
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.of(more, more)))
-                .hasMessageContaining("length of the header is invalid");
+                .hasMessageContaining("the length of a value is incomplete");
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.of(more, more, more, more, more, (byte) 0)))
-                .hasMessageContaining("length of the header is invalid");
+                .hasMessageContaining("the length of a value is incomplete");
         assertThatThrownBy(() -> HeaderedFrame.decode(Bytes.of(more, more, more, more, (byte) 0x7f)))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("34359738367 bytes");

@@ -302,7 +302,7 @@ final class RuntimeMutants {
                 mutant(
                         "decision-made-where-applied",
                         "All replicas use the decision of the leader.",
-                        "Replication",
+                        "ReplicationStyle",
                         "return state.apply(command, companion);",
                         "return state.apply(command, state.decide(command.payload()));",
                         "ReplicaDecisionTest#theLeaderAloneDecidesOnceForEachCommandAndAllFollow"),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.ClientCommands;
@@ -63,10 +64,12 @@ class CommandsFrameProperties {
     }
 
     @Example
-    void theParserKnowsEveryField() {
-        assertThat(request(2, List.of(new byte[1])).getCommands().getAllFields().keySet())
-                .containsExactlyInAnyOrderElementsOf(
-                        ClientCommands.getDescriptor().getFields());
+    void theParserKnowsEveryField() throws InvalidProtocolBufferException {
+        byte[] encoded = request(2, List.of(new byte[1])).getCommands().toByteArray();
+        assertThat(UnknownFieldSet.parseFrom(encoded).asMap().keySet())
+                .containsExactlyInAnyOrderElementsOf(ClientCommands.getDescriptor().getFields().stream()
+                        .map(field -> field.getNumber())
+                        .toList());
     }
 
     @Property(seed = "1")
