@@ -5,6 +5,7 @@ package io.consenso;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /**
  * An application's state, replicated in one of three styles. This interface contains what the styles have in common:
@@ -71,6 +72,14 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * empty.
      */
     void restore(InputStream in) throws IOException;
+
+    /**
+     * Returns this object if it implements the type: {@link DiskState}, {@link ViewableState} or {@link EffectSource}. A
+     * state that wraps another one overrides this method to offer the features of that one.
+     */
+    default <T> Optional<T> feature(Class<T> type) {
+        return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();
+    }
 
     /** The state at one position of the log. */
     @FunctionalInterface

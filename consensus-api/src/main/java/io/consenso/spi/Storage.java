@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -102,6 +103,15 @@ public interface Storage extends Closeable {
      * @throws IOException if it is unknown whether the group is created
      */
     default void reuseGroup(String group, Supplier<Bytes> hardState) throws IOException {}
+
+    /**
+     * Returns a directory for the files of a {@link io.consenso.DiskState}, always the same one for a group. It need not
+     * exist yet. Its file system must support hard links. The replica owns its content, and {@link #removeGroup} deletes
+     * it. By default, empty, so such a state cannot be used.
+     */
+    default Optional<Path> stateDirectory(String group) {
+        return Optional.empty();
+    }
 
     /** Releases files and locks. Calling it again has no effect. */
     @Override

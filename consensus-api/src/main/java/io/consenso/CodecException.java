@@ -1,0 +1,13 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+/** A {@link Codec} cannot convert a value. Its cause is no error of a disk, even if it is an {@code IOException}. */
+public final class CodecException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the exception for one of a serialization library. The message names only its class, which is equal everywhere. */
+    public CodecException(Exception cause) {
+        super(cause.getClass().getName(), cause);
+    }
+}

@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Keeps a replicated state in files. Implement it beside any style of replication, or use {@link DiskStateMachine}.
+ *
+ * <p>The replica owns the live directory. At each start, and when it installs the snapshot of a peer, it builds the
+ * directory anew from the newest snapshot, and then applies the log after it. So the state needs no write-ahead log, no
+ * sync and no applied index. It must not keep data anywhere else.
+ *
+ * <p><b>Disk errors.</b> If a command or a query throws an {@link IOException}, or an exception that has one among its
+ * causes, this replica halts. Throw {@link ConsensusException.Rejected} for bad input, or all replicas would halt.
+ *
+ * <p>The methods are called one at a time, like the other methods of the state.
+ */
+public interface DiskState {
+    /**
+     * Opens the state in this directory, which is empty or has the files of a snapshot. Replaces all state in memory. If
+     * the newest snapshot is a stream, the directory is empty, and {@link ReplicatedState#restore} is called next.
+     */
+    void open(Path live) throws IOException;
+
+    /**
+     * Creates the directory {@code target} with the current state. Link files that {@linkplain #isImmutable never change},
+     * and copy the others. The replica syncs them. Commands wait until this method returns.
+     */
+    void capture(Path target) throws IOException;
+
+    /**
+     * Returns whether a captured file never changes, although it may be deleted. The replica links such files into the
+     * live directory, and copies the others. May be called on any thread.
+     *
+     * @param name the path within the directory, with {@code /} as the separator
+     */
+    default boolean isImmutable(String name) {
+        return false;
+    }
+
+    /** Called after the commands of each log entry, before any query or capture. Writes what they have buffered. */
+    default void entryApplied() throws IOException {}
+
+    /**
+     * Returns the {@linkplain Version#application() version of the group} from which snapshots are directories. Below it,
+     * they are the streams of {@link ReplicatedState#snapshot}, so that a running group can switch node by node.
+     */
+    default int directoriesFrom() {
+        return 1;
+    }
+
+    /**
+     * Closes the files. Called once after each successful {@link #open}, when no {@link StateView} is open any more. The
+     * replica then deletes the directory.
+     */
+    void close() throws IOException;
+}

@@ -1,0 +1,42 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+/**
+ * What a command can cause besides its reply. The effects of a command that throws are discarded. Timers and recent events
+ * are part of the snapshots.
+ *
+ * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate} and {@code
+ * sessionExpired}. Elsewhere they throw {@link IllegalStateException}. Past a limit, they throw {@link
+ * ConsensusException.Rejected}. The limits are constants, because they must be equal on all replicas.
+ */
+public interface Effects {
+    /** The maximum length of an event, and of the name and the command of a timer together. */
+    int BYTES_MAX = 1 << 20;
+
+    /** The maximum size of all events of one command. Each counts with 32 bytes more. */
+    int COMMAND_EVENT_BYTES_MAX = 16 << 20;
+
+    /** The maximum size of all timers of a group. Each counts with its name, its command and 160 bytes more. */
+    int TIMER_BYTES_MAX = 32 << 20;
+
+    /** Appends an event to the change feed of the group. */
+    void emit(Bytes event);
+
+    /**
+     * Sets a timer, and replaces one with the same name. Every replica applies the command once, in the first later log
+     * entry whose {@linkplain Command#timeMillis() time} is at least {@code atMillis}. An idle leader appends such an
+     * entry. Timers fire in the order of their times, and of the calls if those are equal. The command has the session 0,
+     * and its reply is dropped. Only a {@link StateMachine} can set timers.
+     */
+    void schedule(String name, long atMillis, Bytes command);
+
+    /** Removes a timer. Returns false if there is none with this name, for example because it has fired. */
+    boolean cancel(String name);
+
+    /**
+     * Adds a value to the digest that the replicas compare. Pass what a command writes, and a replica that writes
+     * something else is found before a reply shows it.
+     */
+    void digest(Bytes change);
+}

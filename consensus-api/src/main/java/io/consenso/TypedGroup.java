@@ -1,0 +1,64 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
+
+/**
+ * A group with the types of the application. Get it from {@code Replica.typed} or {@code Client.typed}. The methods behave
+ * and fail like those with bytes. If a value cannot be encoded or decoded, the future fails with the exception of the
+ * codec. Thread-safe.
+ *
+ * @param <C> the commands
+ * @param <Q> the queries
+ * @param <R> the replies to commands and queries
+ * @param <E> the events
+ */
+public final class TypedGroup<C, Q, R, E> {
+    private final GroupCalls group;
+    private final Schema<C, Q, R, E> schema;
+
+    TypedGroup(GroupCalls group, Schema<C, Q, R, E> schema) {
+        this.group = group;
+        this.schema = Objects.requireNonNull(schema);
+    }
+
+    /** Submits a command, which the group applies once. */
+    public CompletableFuture<R> propose(C command) {
+        return call(schema.commands(), command, group::propose);
+    }
+
+    /** Submits a linearizable query. */
+    public CompletableFuture<R> query(Q query) {
+        return query(query, ReadMode.LINEARIZABLE);
+    }
+
+    /** Submits a query. */
+    public CompletableFuture<R> query(Q query, ReadMode mode) {
+        return call(schema.queries(), query, bytes -> group.query(bytes, mode));
+    }
+
+    /** Returns the change feed from a position on; see {@link GroupCalls#events}. */
+    public Flow.Publisher<FeedEvent<E>> events(EventPosition from) {
+        Flow.Publisher<FeedEvent<Bytes>> events = group.events(from);
+        return subscriber -> events.subscribe(new DecodingSubscriber<>(schema.events(), subscriber));
+    }
+
+    /** Returns a position after the events of all commands that were acknowledged before this call. */
+    public CompletableFuture<EventPosition> feedEnd() {
+        return group.feedEnd();
+    }
+
+    private <T> CompletableFuture<R> call(Codec<T> codec, T request, Function<Bytes, CompletableFuture<Bytes>> submit) {
+        Bytes encoded;
+        try {
+            encoded = codec.encode(Objects.requireNonNull(request));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return MappedFuture.of(submit.apply(encoded), schema.replies()::decode);
+    }
+}

@@ -1,0 +1,72 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.util.Objects;
+
+/**
+ * A {@link StateMachine} that takes and returns the application's own types. The rules of that interface hold. A command
+ * that cannot be decoded is rejected with the same message on every replica.
+ *
+ * @param <C> the commands
+ * @param <Q> the queries
+ * @param <R> the replies to commands and queries
+ * @param <E> the events
+ */
+public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, EffectSource {
+    private final Schema<C, Q, R, E> schema;
+    private Effects effects = new NoEffects();
+
+    protected TypedStateMachine(Schema<C, Q, R, E> schema) {
+        this.schema = Objects.requireNonNull(schema);
+    }
+
+    /** Changes the state and returns the reply. Throw {@link ConsensusException.Rejected} before any change to refuse. */
+    protected abstract R apply(C command, CommandContext<C, E> context);
+
+    /** Answers a query. Must not change the state. By default, rejects it. */
+    protected R answer(Q query) {
+        throw new ConsensusException.Rejected(getClass().getName() + " answers no queries");
+    }
+
+    public final Schema<C, Q, R, E> schema() {
+        return schema;
+    }
+
+    /** Returns the effects, for {@link #sessionExpired}. Without a replica, as in a unit test, they are dropped. */
+    protected final Effects effects() {
+        return effects;
+    }
+
+    @Override
+    public final void attach(Effects attached) {
+        effects = attached;
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        C decoded = schema.decodeCommand(command.payload());
+        return schema.encodeReply(apply(decoded, new CommandContext<>(schema, command, effects)));
+    }
+
+    @Override
+    public Bytes query(Bytes query) {
+        return schema.answer(query, this::answer);
+    }
+
+    private static final class NoEffects implements Effects {
+        @Override
+        public void emit(Bytes event) {}
+
+        @Override
+        public void schedule(String name, long atMillis, Bytes command) {}
+
+        @Override
+        public boolean cancel(String name) {
+            return false;
+        }
+
+        @Override
+        public void digest(Bytes change) {}
+    }
+}
