@@ -7,6 +7,7 @@ import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -64,6 +65,11 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public void reuseGroup(String group, Supplier<Bytes> hardState) throws IOException {
         storage.reuseGroup(group, hardState);
+    }
+
+    @Override
+    public Optional<Path> stateDirectory(String group) {
+        return storage.stateDirectory(group);
     }
 
     @Override

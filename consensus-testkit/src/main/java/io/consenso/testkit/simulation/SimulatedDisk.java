@@ -10,6 +10,7 @@ import io.consenso.testkit.engine.MemoryLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,6 +42,7 @@ public final class SimulatedDisk {
     private final Simulation simulation;
     private final String name;
     private final RandomGenerator random;
+    private final StateFiles files;
     private final Deque<Write> unsafe = new ArrayDeque<>();
     private Map<String, MemoryLog> logs = new TreeMap<>();
     private long lostIndex;
@@ -64,6 +66,7 @@ public final class SimulatedDisk {
         this.simulation = simulation;
         this.name = name;
         this.owner = name;
+        this.files = new StateFiles(simulation.files());
         this.random = simulation.random("disk/" + name);
         this.storageId = random.nextLong();
     }
@@ -84,6 +87,24 @@ public final class SimulatedDisk {
      */
     public Log durable(String group) {
         return safeLog(group);
+    }
+
+    /**
+     * Returns the real directory that the storage offers for a {@link io.consenso.DiskState}. It need not exist. Its files
+     * survive restarts, even if they were not synced. They are deleted with the disk, and when the simulation is closed.
+     * Ask again after each end of a process, before you use the files.
+     */
+    public Path stateDirectory(String group) {
+        return files.ofReplica(group);
+    }
+
+    /** As {@link #stateDirectory}, but for files that the application opens itself. The directory exists. */
+    public Path applicationDirectory(String group) {
+        return files.ofApplication(group);
+    }
+
+    StateFiles files() {
+        return files;
     }
 
     /**
@@ -188,6 +209,7 @@ public final class SimulatedDisk {
         safeLogs = new TreeMap<>();
         snapshots = new TreeMap<>();
         removed = new TreeSet<>();
+        files.replace(null);
         owner = name;
         storageId = random.nextLong();
     }
@@ -197,7 +219,7 @@ public final class SimulatedDisk {
         long now = simulation.now();
         Map<String, DiskSnapshots> safe = new TreeMap<>();
         snapshots.forEach((group, all) -> safe.put(group, all.copy(now)));
-        return new Image(owner, storageId, copy(safeLogs), safe, new TreeSet<>(removed));
+        return new Image(owner, storageId, copy(safeLogs), safe, new TreeSet<>(removed), files.copy());
     }
 
     /** Restores a copy with its storage id, as an operator does with a backup. The node must be down. */
@@ -209,6 +231,7 @@ public final class SimulatedDisk {
         snapshots = new TreeMap<>();
         image.snapshots.forEach((group, all) -> snapshots.put(group, all.copy(now)));
         removed = new TreeSet<>(image.removed);
+        files.replace(image.files);
         owner = image.owner;
         storageId = image.storageId;
     }
@@ -239,18 +262,21 @@ public final class SimulatedDisk {
         private final Map<String, MemoryLog> logs;
         private final Map<String, DiskSnapshots> snapshots;
         private final Set<String> removed;
+        private final @Nullable Path files;
 
         private Image(
                 String owner,
                 long storageId,
                 Map<String, MemoryLog> logs,
                 Map<String, DiskSnapshots> snapshots,
-                Set<String> removed) {
+                Set<String> removed,
+                @Nullable Path files) {
             this.owner = owner;
             this.storageId = storageId;
             this.logs = logs;
             this.snapshots = snapshots;
             this.removed = removed;
+            this.files = files;
         }
     }
 
@@ -349,6 +375,7 @@ public final class SimulatedDisk {
         logs.remove(group);
         safeLogs.remove(group);
         snapshots.remove(group);
+        files.remove(group);
     }
 
     void reuse(String group, Log.Batch first) {

@@ -348,6 +348,7 @@ public final class SimulatedNode {
         process = null;
         death = how;
         stopping.end();
+        disk.files().processDied();
         if (powerLost) {
             disk.powerLost();
         } else {

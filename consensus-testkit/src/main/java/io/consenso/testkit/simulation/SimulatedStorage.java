@@ -8,6 +8,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,12 @@ final class SimulatedStorage implements Storage {
                     group,
                     new Log.Batch(Optional.of(hardState.get()), OptionalLong.empty(), List.of(), Optional.empty()));
         }
+    }
+
+    @Override
+    public Optional<Path> stateDirectory(String group) {
+        return Optional.of(
+                process.isAlive() ? disk.stateDirectory(group) : disk.files().ofTheDead());
     }
 
     @Override

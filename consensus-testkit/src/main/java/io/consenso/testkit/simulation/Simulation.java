@@ -41,6 +41,7 @@ public final class Simulation implements AutoCloseable {
     private final List<SimulatedNode> nodeList = new ArrayList<>();
     private final Set<Suspension> suspended = new LinkedHashSet<>();
     private final SimulatedNetwork network;
+    private final TemporaryFiles files = new TemporaryFiles();
     private long now;
     private long fired;
     private long laneDelayMin = 1_000;
@@ -175,17 +176,23 @@ public final class Simulation implements AutoCloseable {
         trace.event(now, "-", "note", text, 0);
     }
 
-    /** Kills all processes and releases their threads. No event happens afterwards. Idempotent. */
+    /** Kills all processes, releases their threads and deletes their files. No event happens afterwards. Idempotent. */
     @Override
     public void close() {
         closed = true;
-        nodeList.forEach(SimulatedNode::kill);
-        for (Suspension suspension : suspended) {
-            suspension.endAt(now);
+        try (files) {
+            nodeList.forEach(SimulatedNode::kill);
+            for (Suspension suspension : suspended) {
+                suspension.endAt(now);
+            }
+            if (!suspended.isEmpty()) {
+                drive(suspended::isEmpty, now);
+            }
         }
-        if (!suspended.isEmpty()) {
-            drive(suspended::isEmpty, now);
-        }
+    }
+
+    TemporaryFiles files() {
+        return files;
     }
 
     @Nullable

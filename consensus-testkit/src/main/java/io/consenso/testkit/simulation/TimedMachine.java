@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 
 /** A state machine whose calls take as long as its node says. They block the calling lane. */
 abstract class TimedMachine {
@@ -48,6 +49,10 @@ abstract class TimedMachine {
 
     public void sessionExpired(long session, long timeMillis) {
         machine.sessionExpired(session, timeMillis);
+    }
+
+    public <T> Optional<T> feature(Class<T> type) {
+        return machine.feature(type);
     }
 
     public Bytes query(Bytes query) {

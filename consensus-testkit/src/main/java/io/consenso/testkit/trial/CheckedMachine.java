@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -110,6 +111,10 @@ final class CheckedMachine<S extends ReplicatedState> {
 
         public void sessionExpired(long session, long timeMillis) {
             machine.sessionExpired(session, timeMillis);
+        }
+
+        public <T> Optional<T> feature(Class<T> type) {
+            return machine.feature(type);
         }
 
         public Bytes query(Bytes query) {

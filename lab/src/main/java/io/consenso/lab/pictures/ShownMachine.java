@@ -9,6 +9,7 @@ import io.consenso.StateMachine;
 import io.consenso.testkit.trace.Trace;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /** A state machine that records in the trace which entries it applied. */
 record ShownMachine(StateMachine machine, PeerId peer, Trace trace) implements StateMachine {
@@ -16,6 +17,11 @@ record ShownMachine(StateMachine machine, PeerId peer, Trace trace) implements S
     public Bytes apply(Command command) {
         trace.applied(peer, command.index());
         return machine.apply(command);
+    }
+
+    @Override
+    public <T> Optional<T> feature(Class<T> type) {
+        return machine.feature(type);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A {@link CoordinationMachine} that compares its state with the other replicas before every fourth entry of the log.
@@ -50,6 +51,11 @@ final class ComparedMachine implements StateMachine {
             throw new UncheckedIOException(e);
         }
         return Bytes.wrap(out.toByteArray()).crc32c();
+    }
+
+    @Override
+    public <T> Optional<T> feature(Class<T> type) {
+        return machine.feature(type);
     }
 
     @Override
