@@ -152,7 +152,10 @@ final class SnapshotMap {
         void forEach(Reader reader) throws IOException;
     }
 
-    /** One pair. {@code next} is another key with the same 64-bit hash, which is very unlikely. */
+    /**
+     * One pair. {@code next} is a larger key with the same 64-bit hash, which is very unlikely. The order makes snapshots
+     * and scans equal on all replicas.
+     */
     private record Leaf(
             long hash, Bytes key, Bytes value, @Nullable Leaf next) implements Slot {
         @Nullable
@@ -166,7 +169,11 @@ final class SnapshotMap {
         }
 
         Leaf with(Leaf added) {
-            return new Leaf(added.hash, added.key, added.value, without(added.key));
+            int order = added.key.equals(key) ? 0 : added.key.asByteBuffer().compareTo(key.asByteBuffer());
+            if (order > 0) {
+                return new Leaf(hash, key, value, next == null ? added : next.with(added));
+            }
+            return new Leaf(hash, added.key, added.value, order == 0 ? next : this);
         }
 
         @Nullable

@@ -29,6 +29,22 @@ class SnapshotMapTest {
         return content;
     }
 
+    /** Snapshots and the replies to SCAN must be equal on all replicas, also after a restore. */
+    @Test
+    void theOrderOfKeysWithOneHashDoesNotDependOnTheWrites() throws IOException {
+        Bytes one = Bytes.ofUtf8("8yn0iYCKYHlIj4-BwPqk");
+        Bytes other = Bytes.ofUtf8("GReLUrM4wMqfg9yzV3KQ");
+        assertThat(Hash64.of(one)).isEqualTo(Hash64.of(other));
+
+        for (List<Bytes> writes : List.of(List.of(one, other), List.of(other, one), List.of(one, other, other, one))) {
+            SnapshotMap map = new SnapshotMap();
+            writes.forEach(key -> map.put(key, key));
+            List<Bytes> keys = new ArrayList<>();
+            map.capture().forEach((key, value) -> keys.add(key));
+            assertThat(keys).containsExactly(one, other);
+        }
+    }
+
     @Property(tries = 100)
     void behavesLikeAHashMapAndCapturesStayAsTheyWere(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 2_000) int keys) {
