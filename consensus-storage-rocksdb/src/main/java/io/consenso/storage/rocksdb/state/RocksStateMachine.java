@@ -1,0 +1,310 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.CommandContext;
+import io.consenso.ConsensusException;
+import io.consenso.DiskStateMachine;
+import io.consenso.Schema;
+import io.consenso.StateView;
+import io.consenso.TypedStateMachine;
+import io.consenso.ViewableState;
+import java.io.IOError;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+
+/**
+ * A state machine whose state is in RocksDB. A subclass names its {@linkplain Table tables}, and implements {@link
+ * #apply(Object, Tables, CommandContext)} and {@link #answer(Object, TableView)}. It keeps no state in fields.
+ *
+ * <p>The commands of a log entry share one write batch. A command that throws leaves no change. There is no write-ahead
+ * log, because the replica rebuilds the database from a snapshot and its own log. Snapshots are hard links. Queries run in
+ * parallel on snapshots of RocksDB. All writes of commands enter the digest that the replicas compare.
+ *
+ * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
+ *
+ * <p>A later build can add tables. If it no longer names a table, the rows stay.
+ *
+ * @param <C> the commands
+ * @param <Q> the queries
+ * @param <R> the replies to commands and queries
+ * @param <E> the events
+ */
+public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C, Q, R, E>
+        implements DiskStateMachine, ViewableState {
+    private static final byte[] VERSION = {'v'};
+
+    private final Map<String, Table<?, ?>> declared = new HashMap<>();
+    private @Nullable StateDatabase database;
+    private @Nullable IndexedBatch batch;
+    private @Nullable CommandTables current;
+
+    /** The version that the database has reached. */
+    private int version = 1;
+
+    /** The version that the replica has announced last, which a stream does not contain. */
+    private int announcedVersion = 1;
+
+    private long lastIndex;
+
+    /** Creates a state machine with these tables. Throws {@link IllegalArgumentException} if two have the same name. */
+    protected RocksStateMachine(Schema<C, Q, R, E> schema, Table<?, ?>... tables) {
+        super(schema);
+        for (Table<?, ?> table : tables) {
+            if (declared.put(table.name(), table) != null) {
+                throw new IllegalArgumentException("two tables have the name " + table);
+            }
+        }
+    }
+
+    /** Changes the tables and returns the reply. Throw {@link ConsensusException.Rejected} at any point to refuse. */
+    protected abstract R apply(C command, Tables tables, CommandContext<C, E> context);
+
+    /** Answers a query. Runs on any thread, in parallel with commands and other queries. By default, rejects it. */
+    protected R answer(Q query, TableView view) {
+        return super.answer(query);
+    }
+
+    /** Receives {@link #sessionExpired(long, long)}. If it throws, its writes are undone. */
+    protected void sessionExpired(long session, long timeMillis, Tables tables) {}
+
+    /** Receives {@link #historyBegan(long)}. If it throws, its writes are undone. */
+    protected void historyBegan(long timeMillis, Tables tables) {}
+
+    /**
+     * Called when the version of the group rises, for example to convert rows. Unlike {@link #versionRaised(int)}, it is
+     * not repeated for a state that has this version. If it throws, its writes are undone.
+     *
+     * @param tables their {@link Tables#version()} is still the earlier one
+     */
+    protected void versionRaised(int raised, Tables tables) {}
+
+    /**
+     * Returns the native memory for the cache and the memtables; at least 1 MiB, by default 128 MiB. Memtables that wait for
+     * their flush can exceed it by half.
+     */
+    protected long memoryBytes() {
+        return 128 << 20;
+    }
+
+    /** Changes the options of the database, at each {@link #open}. Do not keep the object. */
+    protected void tuneDatabase(DBOptions options) {}
+
+    /**
+     * Changes the options of a table, at each {@link #open}. Do not keep the object. The order of keys cannot be changed.
+     * Set nothing that drops rows, such as a compaction filter: each replica compacts at other times.
+     */
+    protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {}
+
+    /**
+     * Fills the empty tables from a snapshot that is a stream. Override it to import the snapshots of the state machine that
+     * the group had before. By default, reads what {@link #writeSnapshot} writes by default.
+     */
+    protected void readSnapshot(InputStream in, TableLoader tables) throws IOException {
+        RowStream.read(in, tables);
+    }
+
+    /**
+     * Writes a snapshot as a stream, while the group cannot use directories; see {@link #directoriesFrom}. Override it if
+     * some members still run the earlier state machine. By default, writes all rows.
+     */
+    protected void writeSnapshot(TableView view, OutputStream out) throws IOException {
+        ((StateView) view).writeTo(out);
+    }
+
+    @Override
+    public final Bytes apply(Command command) {
+        lastIndex = command.index();
+        CommandTables tables = begin(true);
+        try {
+            Bytes reply = super.apply(command);
+            batch().save();
+            return reply;
+        } finally {
+            end(tables);
+        }
+    }
+
+    @Override
+    protected final R apply(C command, CommandContext<C, E> context) {
+        return apply(command, Objects.requireNonNull(current), context);
+    }
+
+    @Override
+    protected final R answer(Q query) {
+        SnapshotView view = takeView(lastIndex);
+        try {
+            return answer(query, view);
+        } finally {
+            view.release();
+            database().requireIntact();
+        }
+    }
+
+    @Override
+    public final void sessionExpired(long session, long timeMillis) {
+        change(true, tables -> sessionExpired(session, timeMillis, tables));
+    }
+
+    @Override
+    public final void historyBegan(long timeMillis) {
+        change(false, tables -> historyBegan(timeMillis, tables));
+    }
+
+    @Override
+    public final void versionRaised(int raised) {
+        announcedVersion = raised;
+        if (database != null && raised > version) {
+            try {
+                change(false, tables -> versionRaised(raised, tables));
+            } finally {
+                storeVersion(raised);
+            }
+        }
+    }
+
+    private void storeVersion(int reached) {
+        version = reached;
+        batch().put(StateDatabase.OWN_FAMILY, VERSION, Bytes.ofLong(reached).toArray());
+        batch().save();
+    }
+
+    private void change(boolean hasEffects, Consumer<Tables> change) {
+        CommandTables tables = begin(hasEffects);
+        try {
+            change.accept(tables);
+            batch().save();
+        } finally {
+            end(tables);
+        }
+    }
+
+    private CommandTables begin(boolean hasEffects) {
+        // Below that version, some members may run another state machine, which adds no writes to its digest.
+        boolean isDigested = hasEffects && version >= directoriesFrom();
+        current = new CommandTables(database(), batch(), version, isDigested ? effects() : null);
+        return current;
+    }
+
+    private void end(CommandTables tables) {
+        tables.end();
+        current = null;
+        batch().rollBack();
+        database().requireIntact();
+    }
+
+    @Override
+    public final void entryApplied() {
+        batch().write();
+    }
+
+    @Override
+    public final StateView view(long index) {
+        return takeView(index);
+    }
+
+    private SnapshotView takeView(long index) {
+        batch().write();
+        return new SnapshotView(
+                database(), index, version, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
+    }
+
+    @Override
+    public final void open(Path live) throws IOException {
+        close();
+        StateDatabase opened = StateDatabase.open(live, declared, this);
+        try {
+            byte[] stored = opened.get(null, StateDatabase.OWN_FAMILY, VERSION);
+            version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
+        } catch (IOError e) {
+            opened.close();
+            throw new IOException(e.getMessage(), e);
+        }
+        database = opened;
+        batch = new IndexedBatch(opened);
+        lastIndex = 0;
+    }
+
+    @Override
+    public final void capture(Path target) {
+        batch().write();
+        database().capture(target);
+    }
+
+    @Override
+    public final boolean isImmutable(String name) {
+        return LiveFiles.isImmutable(name);
+    }
+
+    @Override
+    public final Snapshot snapshot() {
+        SnapshotView view = takeView(lastIndex);
+        return new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                try {
+                    writeSnapshot(view, out);
+                } finally {
+                    view.requireIntact();
+                }
+            }
+
+            @Override
+            public void release() {
+                view.release();
+            }
+        };
+    }
+
+    @Override
+    public final void restore(InputStream in) throws IOException {
+        var loader = new StreamImport(batch());
+        SnapshotView before = takeView(lastIndex);
+        try {
+            loader.delete(before, database().tableNames());
+            readSnapshot(in, loader);
+        } finally {
+            loader.end();
+            before.release();
+        }
+        storeVersion(announcedVersion);
+        batch().write();
+    }
+
+    @Override
+    public final void close() {
+        if (database != null) {
+            database.close();
+            database = null;
+            batch = null;
+        }
+    }
+
+    private StateDatabase database() {
+        return opened(database);
+    }
+
+    private IndexedBatch batch() {
+        return opened(batch);
+    }
+
+    private <T> T opened(@Nullable T part) {
+        if (part == null) {
+            // An exception would count as the reply of a command.
+            throw new IOError(new IOException(getClass().getName()
+                    + " is not open; a state that wraps it must offer its DiskState through feature()"));
+        }
+        return part;
+    }
+}

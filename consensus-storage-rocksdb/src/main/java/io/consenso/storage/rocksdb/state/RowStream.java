@@ -1,0 +1,88 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * All rows as one stream, which is equal for equal states. An empty table is left out, so it does not matter which tables a
+ * build names.
+ *
+ * <p>After the magic number, each record begins with its kind. A table has its name, a row its key and its value, each
+ * after its length in four bytes.
+ */
+final class RowStream {
+    /** "CsRows", and the version 1. */
+    private static final long MAGIC = 0x4373_526F_7773_0001L;
+
+    private static final int END = 0;
+    private static final int TABLE = 1;
+    private static final int ROW = 2;
+
+    private RowStream() {}
+
+    static void write(SnapshotView view, List<String> tables, OutputStream target) throws IOException {
+        var out = new DataOutputStream(target);
+        out.writeLong(MAGIC);
+        for (String table : tables) {
+            Iterator<Map.Entry<byte[], byte[]>> rows =
+                    view.rows(table, KeyRange.ALL).iterator();
+            if (rows.hasNext()) {
+                out.write(TABLE);
+                writeField(out, table.getBytes(StandardCharsets.UTF_8));
+            }
+            while (rows.hasNext()) {
+                Map.Entry<byte[], byte[]> row = rows.next();
+                out.write(ROW);
+                writeField(out, row.getKey());
+                writeField(out, row.getValue());
+            }
+        }
+        out.write(END);
+    }
+
+    private static void writeField(DataOutputStream out, byte[] field) throws IOException {
+        out.writeInt(field.length);
+        out.write(field);
+    }
+
+    static void read(InputStream source, TableLoader loader) throws IOException {
+        var in = new DataInputStream(source);
+        if (!Bytes.wrap(in.readNBytes(Long.BYTES)).equals(Bytes.ofLong(MAGIC))) {
+            throw new IOException(
+                    "the snapshot is a stream of another state machine; override readSnapshot to import it");
+        }
+        Table<Bytes, Bytes> table = null;
+        for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
+            if (kind == TABLE) {
+                String name = readField(in).toUtf8();
+                table = Table.isName(name) ? Table.of(name, Codec.BYTES, Codec.BYTES) : null;
+            } else if (kind == ROW && table != null) {
+                loader.put(table, readField(in), readField(in));
+            } else {
+                throw new IOException("the stream of rows has an invalid record");
+            }
+        }
+    }
+
+    private static Bytes readField(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        // This allocates only as much as the stream really has.
+        byte[] field = in.readNBytes(Math.max(0, length));
+        if (field.length != length) {
+            throw new EOFException("the stream of rows ends within a record");
+        }
+        return Bytes.wrap(field);
+    }
+}

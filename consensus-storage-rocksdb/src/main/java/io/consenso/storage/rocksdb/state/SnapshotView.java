@@ -1,0 +1,125 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.StateView;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.rocksdb.ReadOptions;
+
+/** A snapshot of RocksDB. Each read holds a lock, so that {@link #release} never frees what a native call uses. */
+final class SnapshotView implements TableView, StateView {
+    private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
+
+    private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
+    private final StateDatabase database;
+    private final long index;
+    private final int version;
+    private final BiFunction<Bytes, TableView, Bytes> answers;
+    private final ReadOptions snapshot;
+    private volatile boolean isReleased;
+
+    SnapshotView(StateDatabase database, long index, int version, BiFunction<Bytes, TableView, Bytes> answers) {
+        this.database = database;
+        this.index = index;
+        this.version = version;
+        this.answers = answers;
+        snapshot = database.takeSnapshot();
+    }
+
+    @Override
+    public long index() {
+        return index;
+    }
+
+    @Override
+    public int version() {
+        return version;
+    }
+
+    @Override
+    public <K, V> Optional<V> get(Table<K, V> table, K key) {
+        byte[] encoded = table.encodeKey(key);
+        byte[] value;
+        lifecycle.readLock().lock();
+        try {
+            requireUnreleased();
+            value = database.get(snapshot, database.familyOf(table), encoded);
+        } finally {
+            lifecycle.readLock().unlock();
+        }
+        return table.decodeValue(value);
+    }
+
+    @Override
+    public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
+        return rows(database.familyOf(range.table()), range.keys()).map(range.table()::decode);
+    }
+
+    Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range) {
+        Scan.Source stored = new Scan.Source() {
+            @Override
+            public void requireValid() {
+                requireUnreleased();
+            }
+
+            @Override
+            public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+                lifecycle.readLock().lock();
+                try {
+                    requireUnreleased();
+                    return database.read(snapshot, family, keys, rowsMax, target);
+                } finally {
+                    lifecycle.readLock().unlock();
+                }
+            }
+        };
+        return Scan.of(stored, NO_WRITES, range);
+    }
+
+    @Override
+    public Bytes query(Bytes query) {
+        try {
+            return answers.apply(query, this);
+        } finally {
+            requireIntact();
+        }
+    }
+
+    void requireIntact() {
+        database.requireIntact();
+    }
+
+    @Override
+    public boolean writeTo(OutputStream out) throws IOException {
+        RowStream.write(this, database.tableNames(), out);
+        return true;
+    }
+
+    @Override
+    public void release() {
+        lifecycle.writeLock().lock();
+        try {
+            isReleased = true;
+            database.release(snapshot);
+        } finally {
+            lifecycle.writeLock().unlock();
+        }
+    }
+
+    private void requireUnreleased() {
+        if (isReleased) {
+            throw new IllegalStateException("the view can be used only during the call that received it");
+        }
+    }
+}

@@ -1,0 +1,292 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.storage.rocksdb.RocksLibrary;
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * The open RocksDB of a state machine. A native call on a closed object crashes the JVM. So each call holds a read lock,
+ * and {@link #close} takes the write lock. After the first error of RocksDB, every call throws {@link IOError}.
+ */
+final class StateDatabase {
+    /** The column family that every database has. It keeps the version of the group. */
+    static final String OWN_FAMILY = "default";
+
+    private static final int PORTION_BYTES = 256 << 10;
+    private static final int CACHED_ROWS_MAX = 128;
+    private static final long BYTES_BETWEEN_CHECKS = 256 << 10;
+
+    private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
+    private final Path directory;
+    private final Set<String> named;
+    private final StateOptions options;
+    private final ReadOptions latest;
+    private final WriteOptions writes;
+    private final WriteBatch batch;
+    private final Map<String, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
+    private final Map<ReadOptions, Snapshot> snapshots = new ConcurrentHashMap<>();
+    private final RocksDB db;
+    private volatile @Nullable IOException failure;
+    private boolean isClosed;
+    private long uncheckedBytes;
+
+    private interface Call<T extends @Nullable Object> {
+        T run() throws RocksDBException, IOException;
+    }
+
+    private StateDatabase(Path directory, Map<String, Table<?, ?>> tables, StateOptions options)
+            throws RocksDBException, IOException {
+        this.directory = directory;
+        this.options = options;
+        named = tables.keySet();
+        latest = options.keep(new ReadOptions());
+        writes = options.keep(new WriteOptions()).setDisableWAL(true);
+        batch = options.keep(new WriteBatch());
+        boolean isNew = isEmpty(directory);
+        Set<String> all = new TreeSet<>(named);
+        all.add(OWN_FAMILY);
+        if (!isNew) {
+            // RocksDB opens only with all its column families, also those that this build does not name.
+            for (byte[] name : RocksDB.listColumnFamilies(options.keep(new Options()), directory.toString())) {
+                all.add(new String(name, StandardCharsets.UTF_8));
+            }
+        }
+        List<ColumnFamilyDescriptor> descriptors =
+                all.stream().map(name -> options.family(name, tables.get(name))).toList();
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        db = RocksDB.open(options.database(isNew), directory.toString(), descriptors, handles);
+        Iterator<ColumnFamilyHandle> handle = handles.iterator();
+        all.forEach(name -> families.put(name, handle.next()));
+    }
+
+    static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
+            throws IOException {
+        RocksLibrary.require(directory);
+        var options = new StateOptions(machine);
+        try {
+            return new StateDatabase(directory, tables, options);
+        } catch (RocksDBException e) {
+            options.close();
+            throw new IOException("RocksDB cannot open " + directory + ": " + e.getMessage(), e);
+        } catch (Throwable t) {
+            options.close();
+            throw t;
+        }
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(Files.createDirectories(directory))) {
+            return files.findAny().isEmpty();
+        }
+    }
+
+    /** Returns the name of a table's column family. Which others exist depends on the past of this replica. */
+    String familyOf(Table<?, ?> table) {
+        if (!named.contains(table.name())) {
+            throw new IllegalArgumentException("the table " + table + " was not passed to the constructor");
+        }
+        return table.name();
+    }
+
+    /** Returns the sorted names of all tables, also of those that this build does not name. */
+    List<String> tableNames() {
+        return families.keySet().stream().filter(Table::isName).sorted().toList();
+    }
+
+    /** Reads a key of a snapshot, or the latest value if that is null. */
+    byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
+        return this.<byte @Nullable []>call(() -> db.get(handle(family), snapshot == null ? latest : snapshot, key));
+    }
+
+    /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more follow. */
+    boolean read(
+            @Nullable ReadOptions snapshot,
+            String family,
+            KeyRange range,
+            int rowsMax,
+            Collection<Map.Entry<byte[], byte[]>> target) {
+        return call(() -> {
+            try (var lower = new Slice(range.lower);
+                    Slice upper = range.upper == null ? null : new Slice(range.upper);
+                    var bounded = new ReadOptions(snapshot == null ? latest : snapshot)) {
+                // A long scan must not push everything else out of the cache.
+                bounded.setTotalOrderSeek(true)
+                        .setFillCache(rowsMax <= CACHED_ROWS_MAX)
+                        .setIterateLowerBound(lower);
+                if (upper != null) {
+                    bounded.setIterateUpperBound(upper);
+                }
+                try (RocksIterator rows = db.newIterator(handle(family), bounded)) {
+                    return read(rows, range.isDescending, rowsMax, target);
+                }
+            }
+        });
+    }
+
+    private static boolean read(
+            RocksIterator rows, boolean isDescending, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target)
+            throws RocksDBException {
+        Runnable start = isDescending ? rows::seekToLast : rows::seekToFirst;
+        Runnable step = isDescending ? rows::prev : rows::next;
+        long bytes = 0;
+        int count = 0;
+        for (start.run(); rows.isValid(); step.run()) {
+            if (count++ == rowsMax || bytes >= PORTION_BYTES) {
+                return true;
+            }
+            Map.Entry<byte[], byte[]> row = Map.entry(rows.key(), rows.value());
+            bytes += IndexedBatch.size(row.getKey(), row.getValue());
+            target.add(row);
+        }
+        // An iterator takes damaged data for the end.
+        rows.status();
+        return false;
+    }
+
+    /** Writes the rows of each column family, and creates it if it is missing. */
+    void write(Map<String, NavigableMap<byte[], byte[]>> changes, long bytes) {
+        call(() -> {
+            batch.clear();
+            for (Map.Entry<String, NavigableMap<byte[], byte[]>> family : changes.entrySet()) {
+                ColumnFamilyHandle handle = create(family.getKey());
+                for (Map.Entry<byte[], byte[]> row : family.getValue().entrySet()) {
+                    if (IndexedBatch.isDeletion(row.getValue())) {
+                        batch.delete(handle, row.getKey());
+                    } else {
+                        batch.put(handle, row.getKey(), row.getValue());
+                    }
+                }
+            }
+            db.write(writes, batch);
+            uncheckedBytes += bytes;
+            if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
+                checkBackground();
+            }
+            return true;
+        });
+    }
+
+    private ColumnFamilyHandle create(String family) throws RocksDBException {
+        if (!families.containsKey(family)) {
+            families.put(family, db.createColumnFamily(options.family(family, null)));
+        }
+        return handle(family);
+    }
+
+    /** After a compaction has failed on a full disk, RocksDB accepts writes for a while, and then blocks them. */
+    private void checkBackground() throws RocksDBException, IOException {
+        uncheckedBytes = 0;
+        if (db.getLongProperty("rocksdb.background-errors") > 0) {
+            throw new IOException("a flush or a compaction has failed; the disk may be full");
+        }
+    }
+
+    /** Returns options that read the current state until they are passed to {@link #release}. */
+    ReadOptions takeSnapshot() {
+        return call(() -> {
+            Snapshot snapshot = Objects.requireNonNull(db.getSnapshot(), "these options of RocksDB allow no snapshots");
+            ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
+            snapshots.put(reads, snapshot);
+            return reads;
+        });
+    }
+
+    void release(ReadOptions reads) {
+        lifecycle.readLock().lock();
+        try {
+            Snapshot snapshot = snapshots.remove(reads);
+            if (snapshot != null) {
+                db.releaseSnapshot(snapshot);
+                reads.close();
+            }
+        } finally {
+            lifecycle.readLock().unlock();
+        }
+    }
+
+    void capture(Path target) {
+        call(() -> {
+            checkBackground();
+            try (var flush = new FlushOptions()) {
+                db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), List.copyOf(families.values()));
+            }
+            LiveFiles.capture(db, directory, target);
+            return true;
+        });
+    }
+
+    private ColumnFamilyHandle handle(String family) {
+        return Objects.requireNonNull(families.get(family));
+    }
+
+    private <T extends @Nullable Object> T call(Call<T> call) {
+        lifecycle.readLock().lock();
+        try {
+            if (isClosed) {
+                throw new IllegalStateException("the state in " + directory + " is closed");
+            }
+            requireIntact();
+            return call.run();
+        } catch (RocksDBException | IOException e) {
+            var first = new IOException("RocksDB failed in " + directory + ": " + e.getMessage(), e);
+            failure = first;
+            throw new IOError(first);
+        } finally {
+            lifecycle.readLock().unlock();
+        }
+    }
+
+    /** Throws if any call has failed, because the application may have caught that error. */
+    void requireIntact() {
+        IOException first = failure;
+        if (first != null) {
+            throw new IOError(first);
+        }
+    }
+
+    /** Closes without a flush. Errors do not matter, because the directory is deleted next. */
+    void close() {
+        lifecycle.writeLock().lock();
+        try {
+            if (!isClosed) {
+                isClosed = true;
+                snapshots.keySet().forEach(this::release);
+                db.close();
+                options.close();
+            }
+        } finally {
+            lifecycle.writeLock().unlock();
+        }
+    }
+}

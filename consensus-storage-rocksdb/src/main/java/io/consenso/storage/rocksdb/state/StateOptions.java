@@ -1,0 +1,102 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.BuiltinComparator;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+
+/** Creates the options of a {@link StateDatabase}, and owns their native objects. */
+final class StateOptions implements AutoCloseable {
+    private static final long MIB = 1L << 20;
+
+    private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
+    private final RocksStateMachine<?, ?, ?, ?> machine;
+    private final long memtableBytes;
+    private final BlockBasedTableConfig blocks;
+
+    StateOptions(RocksStateMachine<?, ?, ?, ?> machine) {
+        long memoryBytes = machine.memoryBytes();
+        if (memoryBytes < MIB) {
+            throw new IllegalArgumentException("memoryBytes() must be at least 1 MiB, but is " + memoryBytes);
+        }
+        this.machine = machine;
+        // A capture flushes the memtables while commands wait, so they stay small.
+        memtableBytes = Math.min(memoryBytes / 4, 32 * MIB);
+        // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
+        blocks = new BlockBasedTableConfig()
+                .setBlockCache(keep(new LRUCache(memoryBytes - memtableBytes)))
+                .setFilterPolicy(keep(new BloomFilter(10)))
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
+                .setPinTopLevelIndexAndFilter(true)
+                .setBlockSize(8 << 10)
+                // Peers with another supported version of RocksDB must be able to read these files.
+                .setFormatVersion(5);
+    }
+
+    <T extends AbstractNativeReference> T keep(T object) {
+        natives.push(object);
+        return object;
+    }
+
+    DBOptions database(boolean isNew) {
+        DBOptions options = keep(new DBOptions())
+                .setDbWriteBufferSize(memtableBytes)
+                .setMaxBackgroundJobs(3)
+                .setMaxOpenFiles(512)
+                .setSkipStatsUpdateOnDbOpen(true)
+                // Each capture copies the manifest.
+                .setMaxManifestFileSize(MIB)
+                // The sync of a large file would delay the syncs of the log.
+                .setBytesPerSync(MIB)
+                .setAllowFAllocate(false)
+                .setStatsDumpPeriodSec(0)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2);
+        machine.tuneDatabase(options);
+        return options.setCreateIfMissing(isNew)
+                .setCreateMissingColumnFamilies(true)
+                .setParanoidChecks(true)
+                .setAvoidFlushDuringShutdown(true);
+    }
+
+    /** Returns a column family. The application tunes only those that it names. */
+    ColumnFamilyDescriptor family(String name, @Nullable Table<?, ?> table) {
+        ColumnFamilyOptions options = keep(new ColumnFamilyOptions())
+                .setWriteBufferSize(memtableBytes / 2)
+                .setMaxWriteBufferNumber(3)
+                .setLevelCompactionDynamicLevelBytes(true)
+                .setMaxBytesForLevelBase(64 * MIB)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setTableFormatConfig(blocks);
+        if (table != null) {
+            machine.tuneTable(table, options);
+        }
+        // Scans merge stored rows with pending writes, in this order.
+        options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
+        return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    @Override
+    public void close() {
+        while (!natives.isEmpty()) {
+            natives.pop().close();
+        }
+    }
+}
