@@ -113,6 +113,11 @@ public interface Storage extends Closeable {
         return Optional.empty();
     }
 
+    /** Returns the disk of the {@linkplain #stateDirectory state directories}. By default, one without overrides. */
+    default StateDisk stateDisk() {
+        return new StateDisk() {};
+    }
+
     /** Releases files and locks. Calling it again has no effect. */
     @Override
     void close() throws IOException;

@@ -47,6 +47,12 @@ public final class DurableFiles {
         }
     }
 
+    /** Makes the content of a file durable, also of one that is read-only. */
+    static void syncFile(Path file) throws IOException {
+        // Windows syncs only files that are open for writing.
+        sync(file, Files.isWritable(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ);
+    }
+
     /** Makes a file or a directory durable. Uses a channel of its own, and another one if an interrupt closes it. */
     static void sync(Path file, StandardOpenOption access) throws IOException {
         boolean isInterrupted = false;

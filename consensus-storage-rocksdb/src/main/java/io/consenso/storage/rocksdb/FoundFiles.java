@@ -8,7 +8,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -27,8 +26,8 @@ import org.slf4j.LoggerFactory;
 final class FoundFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
 
-    /** The depth of {@code log/rocksdb/<file>} and of {@code snapshots/<group>/<file>}. */
-    private static final int DEPTH = 2;
+    /** The depth of {@code snapshots/<group>/state/files/<file>}, the deepest file that must be durable. */
+    private static final int DEPTH = 4;
 
     private FoundFiles() {}
 
@@ -72,10 +71,8 @@ final class FoundFiles {
     }
 
     private static void syncFile(Path file) throws IOException {
-        // Windows syncs only files that are open for writing.
-        StandardOpenOption access = Files.isWritable(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ;
         try {
-            DurableFiles.sync(file, access);
+            DurableFiles.syncFile(file);
         } catch (NoSuchFileException e) {
             LOG.debug("RocksDB has deleted {} meanwhile", file);
         }

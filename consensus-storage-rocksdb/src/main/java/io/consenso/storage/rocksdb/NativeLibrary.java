@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.Internal;
 import io.consenso.spi.ProtobufVersion;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import java.io.IOException;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Loads the native library of RocksDB. RocksDB unpacks it into a new temporary file and deletes this only at a normal
  * exit, so each killed process would leave 17 MB. This class deletes the file as soon as it is loaded.
  */
-final class NativeLibrary {
+@Internal
+public final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
     /** Older versions take the tables of newer ones for damaged. */
@@ -26,7 +28,7 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /** Loads the library, and checks its version and that of Protocol Buffers. Call this before any write. */
-    static void require(Path directory) throws UnusableStorageException {
+    public static void require(Path directory) throws UnusableStorageException {
         ProtobufVersion.require();
         try {
             load();

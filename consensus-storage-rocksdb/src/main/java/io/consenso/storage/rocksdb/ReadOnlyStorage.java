@@ -102,6 +102,11 @@ public final class ReadOnlyStorage implements Storage {
         return group(group).snapshots();
     }
 
+    @Override
+    public Optional<Path> stateDirectory(String group) {
+        return Optional.of(StateVolume.directoryIn(snapshotsOf(group)));
+    }
+
     /** Returns the directory of the group's snapshots. */
     Path snapshotsOf(String group) {
         return snapshotsOf(group(group).log());

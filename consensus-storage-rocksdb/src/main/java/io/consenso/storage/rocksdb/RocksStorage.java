@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
 import io.consenso.spi.StorageFullException;
 import java.io.IOException;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * MARK                        sequence number of the last acknowledged write
  * log/journal/                journal
  * log/rocksdb/                RocksDB
- * snapshots/&lt;n&gt;-&lt;group&gt;/      snapshots of one group
+ * snapshots/&lt;n&gt;-&lt;group&gt;/      snapshots of one group, and its state if that is in files
  * </pre>
  *
  * <p>Opening reads the whole log and checks every record. It throws {@link UnusableStorageException} if a part of the
@@ -63,6 +64,7 @@ public final class RocksStorage implements Storage {
     private final LogTable table;
     private final Journal journal;
     private final SpaceBudget budget;
+    private final StateDisk stateDisk;
     private final SegmentPool pool;
     private final Reclaimer reclaimer;
     private final DamageCheck damageCheck;
@@ -94,6 +96,7 @@ public final class RocksStorage implements Storage {
         if (Files.notExists(directory.resolve("STORAGE"))) {
             budget.requireVolume(directory);
         }
+        stateDisk = new StateVolume(budget, options.damageCheckInterval());
         this.resources = resources;
         StorageOpening opening = new StorageOpening(directory, self, options);
         StorageOpening.Opened opened = opening.open(resources);
@@ -298,6 +301,17 @@ public final class RocksStorage implements Storage {
     @Override
     public SnapshotStore snapshots(String group) {
         return group(group).snapshots();
+    }
+
+    /** {@inheritDoc} New groups are created as by {@link #log}. */
+    @Override
+    public Optional<Path> stateDirectory(String group) {
+        return Optional.of(StateVolume.directoryIn(snapshotsOf(group, group(group).log().number())));
+    }
+
+    @Override
+    public StateDisk stateDisk() {
+        return stateDisk;
     }
 
     private Group group(String name) {

@@ -1,0 +1,31 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb;
+
+import io.consenso.spi.StateDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The volume of a storage, as the states in files use it. */
+record StateVolume(SpaceBudget budget, Duration checkInterval) implements StateDisk {
+    /** Returns the directory for the state of a group. It is moved and deleted with the group's snapshots. */
+    static Path directoryIn(Path snapshotsOfGroup) {
+        return snapshotsOfGroup.resolve("state");
+    }
+
+    @Override
+    public void sync(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            DurableFiles.syncDirectory(path);
+        } else {
+            DurableFiles.syncFile(path);
+        }
+    }
+
+    @Override
+    public long availableBytes() {
+        return budget.freeBytes() - budget.forSnapshots().bytes();
+    }
+}
