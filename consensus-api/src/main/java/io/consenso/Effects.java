@@ -6,8 +6,9 @@ package io.consenso;
  * What a command can cause besides its reply. The effects of a command that throws are discarded. Timers and recent events
  * are part of the snapshots.
  *
- * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate} and {@code
- * sessionExpired}. Elsewhere they throw {@link IllegalStateException}. Past a limit, they throw {@link
+ * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate}, {@code
+ * sessionExpired} and {@code historyBegan}. Elsewhere they throw {@link IllegalStateException}, and {@link #digest} does
+ * nothing. Past a limit, they throw {@link
  * ConsensusException.Rejected}. The limits are constants, because they must be equal on all replicas.
  */
 public interface Effects {
@@ -26,7 +27,7 @@ public interface Effects {
     /**
      * Sets a timer, and replaces one with the same name. Every replica applies the command once, in the first later log
      * entry whose {@linkplain Command#timeMillis() time} is at least {@code atMillis}. An idle leader appends such an
-     * entry. Timers fire in the order of their times, and of the calls if those are equal. The command has the session 0,
+     * entry. Timers fire in the order of their times, and of the calls if those are equal, at most 1,000 in one entry. The command has the session 0,
      * and its reply is dropped. Only a {@link StateMachine} can set timers.
      */
     void schedule(String name, long atMillis, Bytes command);

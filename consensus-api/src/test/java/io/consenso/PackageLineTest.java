@@ -40,6 +40,8 @@ class PackageLineTest {
                     "log",
                     "request",
                     "snapshot",
+                    "feed",
+                    "digest",
                     "apply",
                     "member",
                     "repair",

@@ -3,6 +3,7 @@
 package io.consenso.client;
 
 import com.google.protobuf.ByteString;
+import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.Health;
@@ -12,8 +13,10 @@ import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
+import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.MemberReport;
@@ -22,6 +25,7 @@ import io.consenso.runtime.proto.SnapshotRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -126,6 +130,34 @@ public final class Admin {
     /** Hands leadership over. The future completes with this voter when it leads. */
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return client.call(ClientRequest.newBuilder().setTransferTo(to.value()), Routes::leader, timeout, answer -> to);
+    }
+
+    /** Returns the members that this member knows to differ from the group. */
+    public CompletableFuture<List<Divergence>> divergences(PeerId member) {
+        return client.call(
+                ClientRequest.newBuilder().setStatus(true),
+                routes -> routes.member(member),
+                timeout,
+                answer -> answer.reply().getStatus().getDivergencesList().stream().map(DivergenceCodec::decode).toList());
+    }
+
+    /**
+     * Lets all members digest their whole states at one entry and compare the digests. Returns the index of that entry,
+     * for {@link #checked}. Commands continue meanwhile. Fails with {@code ChangeRefused} below version 3 of the library.
+     */
+    public CompletableFuture<Long> check() {
+        return client.call(
+                ClientRequest.newBuilder().setCheck(true), Routes::leader, timeout, answer -> answer.reply().getCheck().getIndex());
+    }
+
+    /** Returns how far a member is with the check at this entry. Ask again until it has a digest or a problem. */
+    public CompletableFuture<StateDigest> checked(PeerId member, long index) {
+        return client.call(ClientRequest.newBuilder().setChecked(index), routes -> routes.member(member), timeout, answer -> {
+            CheckReply reply = answer.reply().getCheck();
+            return new StateDigest(
+                    reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
+                    reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
+        });
     }
 
     /** Takes a snapshot on a member. Returns the index of the last entry in it. */

@@ -225,7 +225,7 @@ final class Calls {
             // A new id, because the replica gives the same answer to each repetition of the old one.
             register(call);
         } else if (reply.hasFailure()) {
-            call.future.completeExceptionally(exception(reply.getFailure()));
+            call.future.completeExceptionally(exception(reply.getFailure(), call));
         } else {
             call.future.complete(new Answer(member, reply));
             if (call.mayHaveChanged()) {
@@ -245,7 +245,7 @@ final class Calls {
         return !call.mayHaveChanged() && !call.request.hasCheckpoint();
     }
 
-    private ConsensusException exception(ClientFailure failure) {
+    private ConsensusException exception(ClientFailure failure, Call call) {
         String message = ForeignText.line(failure.getMessage());
         if (failure.getOverloaded()) {
             return new ConsensusException.Overloaded(message);
@@ -253,7 +253,9 @@ final class Calls {
         return switch (failure.getKind()) {
             case UNAVAILABLE ->
                 new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
-            case REFUSED -> new ConsensusException.ChangeRefused(message);
+            case REFUSED -> call.request.hasFeed()
+                    ? new ConsensusException.NotSupported("the member has no change feed: " + message)
+                    : new ConsensusException.ChangeRefused(message);
             case REJECTED -> new ConsensusException.Rejected(failure.getMessage());
             case TOO_LARGE -> new ConsensusException.TooLarge(message);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);

@@ -6,11 +6,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
 import io.consenso.ForeignText;
+import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.runtime.internal.feed.Subscriptions;
+import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
@@ -21,6 +26,7 @@ import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -44,12 +50,11 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Futures complete one at a time. A callback that blocks delays the other futures of this client.
  * Cancelling the future of a query drops the query. A command or a change of the group continues.
  */
-public final class Client implements AutoCloseable {
+public final class Client implements GroupCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Client.class);
     private static final long TICK_NANOS = Duration.ofMillis(25).toNanos();
     private static final int REQUEST_OVERHEAD_BYTES = 128;
     private static final long CLOSE_SESSION_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long CLOSE_CALLBACKS_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** About 73 years. Longer timeouts count as this one, so that differences of deadlines do not overflow. */
     private static final long TIMEOUT_NANOS_MAX = Long.MAX_VALUE / 4;
@@ -63,6 +68,8 @@ public final class Client implements AutoCloseable {
     private final Submissions submissions;
     private final Completions completions;
     private final long timeoutNanos;
+    private final FeedCalls feed;
+    private final Subscriptions subscriptions;
 
     // Lane only.
     private final Refusals refusals = new Refusals();
@@ -87,6 +94,8 @@ public final class Client implements AutoCloseable {
         routes = new Routes(transport, group, refusals, random.nextLong());
         commands = new Commands(routes, completions, options, random);
         calls = new Calls(routes);
+        feed = new FeedCalls(this, options.requestTimeout());
+        subscriptions = new Subscriptions("client of " + group, host, feed);
     }
 
     /**
@@ -123,6 +132,7 @@ public final class Client implements AutoCloseable {
      * the calls, and need not wait for each other. If the future fails with a {@link ConsensusException}, the exception
      * says whether the command may have been applied.
      */
+    @Override
     public CompletableFuture<Bytes> propose(Bytes command) {
         Request<Bytes> request = commands.request(command, host.nanoTime() + timeoutNanos);
         submissions.add(request);
@@ -138,6 +148,7 @@ public final class Client implements AutoCloseable {
      * Submits a query to the leader, or to another replica while no leader is known. If the state machine throws, the
      * future fails with {@link ConsensusException.Rejected}.
      */
+    @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
         ClientQuery.Builder request =
                 ClientQuery.newBuilder().setQuery(UnsafeByteOperations.unsafeWrap(query.asByteBuffer()));
@@ -164,6 +175,22 @@ public final class Client implements AutoCloseable {
                     "the position is of another group than this replica, whose build is older");
         }
         return Bytes.wrap(reply.getValue().toByteArray());
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>While no member answers, the subscription waits. It fails with {@link ConsensusException.NotSupported} if the
+     * member has no feed: its state machine emits no events, or its build is older.
+     */
+    @Override
+    public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+        return subscriptions.from(from);
+    }
+
+    @Override
+    public CompletableFuture<EventPosition> feedEnd() {
+        return feed.end();
     }
 
     /** Returns a log index that includes all answered commands of this client, for {@link ReadMode#atLeast}. */
@@ -293,6 +320,7 @@ public final class Client implements AutoCloseable {
         if (!submissions.close()) {
             return;
         }
+        subscriptions.stop(Submissions.closed());
         CompletableFuture<Calls.Answer> sessionClosed = new CompletableFuture<>();
         lane.defer(() -> closeSession(sessionClosed));
         host.awaitUninterruptibly(sessionClosed, CLOSE_SESSION_NANOS);
@@ -303,7 +331,9 @@ public final class Client implements AutoCloseable {
             completions.flush();
         });
         lane.close();
-        callbacks.close(CLOSE_CALLBACKS_NANOS);
+        CloseWait wait = new CloseWait(host);
+        wait.close(callbacks);
+        subscriptions.close(Submissions.closed(), wait);
     }
 
     private void closeSession(CompletableFuture<Calls.Answer> done) {

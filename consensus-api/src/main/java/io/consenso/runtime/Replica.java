@@ -5,6 +5,11 @@ package io.consenso.runtime;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
+import io.consenso.Divergence;
+import io.consenso.EffectSource;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
@@ -15,8 +20,10 @@ import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.StateMachine;
+import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
+import io.consenso.ViewableState;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.log.GroupSetup;
@@ -39,6 +46,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,13 +57,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> One thread at a time runs the state machine and the callbacks of successful futures. While a
  * callback runs, this replica applies nothing. For longer work, use your own executor. Callbacks of failed futures,
- * callbacks of checkpoints, and listeners run on other threads.
+ * callbacks of checkpoints, and listeners run on other threads. So do the queries of a {@link ViewableState} and their
+ * callbacks, several at a time.
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
  * completes within 300 ms after its deadline, even if the state machine or up to seven callbacks never return. Only
  * {@link #close()} waits for running code.
  */
-public final class Replica implements AutoCloseable {
+public final class Replica implements GroupCalls, AutoCloseable {
     private final Node node;
     private final String group;
     private final RunningReplica running;
@@ -86,6 +96,7 @@ public final class Replica implements AutoCloseable {
      * order of the calls. A command whose future is cancelled may still be applied. Only a witness refuses all
      * commands and queries, with {@link ConsensusException.NotLeader}.
      */
+    @Override
     public CompletableFuture<Bytes> propose(Bytes command) {
         return running.propose(command);
     }
@@ -110,8 +121,44 @@ public final class Replica implements AutoCloseable {
     /**
      * Calls {@link ReplicatedState#query} on this replica. A failed query has no effect, so it can always be retried.
      */
+    @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
         return running.query(query, mode, null);
+    }
+
+    /** Does the same as {@link #read(Class, ReadMode, Function)} with {@link ReadMode#LINEARIZABLE}. */
+    public <V extends StateView, T> CompletableFuture<T> read(Class<V> type, Function<? super V, ? extends T> function) {
+        return read(type, ReadMode.LINEARIZABLE, function);
+    }
+
+    /**
+     * Runs a function on a view of a {@link ViewableState}, beside commands and other queries, and returns its result. The
+     * view is valid until the function returns. The future fails like that of a query, or with the exception of the
+     * function. The deadline also counts while the function runs.
+     *
+     * @param type the class of the views that the state machine returns
+     */
+    public <V extends StateView, T> CompletableFuture<T> read(
+            Class<V> type, ReadMode mode, Function<? super V, ? extends T> function) {
+        Objects.requireNonNull(type);
+        Objects.requireNonNull(function);
+        return running.read(mode, view -> function.apply(type.cast(view)));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>The events come from this replica, when it has applied them. The feed also fails if this replica halts, and with
+     * {@link ConsensusException.NotSupported} if the state machine is no {@link EffectSource}.
+     */
+    @Override
+    public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+        return running.events(from);
+    }
+
+    @Override
+    public CompletableFuture<EventPosition> feedEnd() {
+        return running.feedEnd();
     }
 
     /**
@@ -222,6 +269,11 @@ public final class Replica implements AutoCloseable {
     /** Returns a position that includes all commands that this replica has applied, for {@link ReadMode#atLeast}. */
     public GroupPosition position() {
         return running.position();
+    }
+
+    /** Returns the members that this replica knows to differ from the group, itself included. */
+    public List<Divergence> divergences() {
+        return running.divergences();
     }
 
     /** Returns whether this replica is live and ready. Never waits for the disk or the state machine. */

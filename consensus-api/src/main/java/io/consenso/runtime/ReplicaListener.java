@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
+import io.consenso.Divergence;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -31,6 +32,9 @@ public interface ReplicaListener {
      * @param installed whether the snapshot was fetched from a peer, not taken by this replica
      */
     default void onSnapshot(SnapshotMeta snapshot, boolean installed) {}
+
+    /** A member, which may be this replica, has other results or another state than the group. */
+    default void onDivergence(Divergence divergence) {}
 
     /** The replica has stopped permanently because of a fault. */
     default void onHalted(Throwable cause) {}

@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Limits, deadlines, snapshot triggers and the supported version of a {@link Replica}. The memory budget of {@link
@@ -154,6 +155,19 @@ public final class ReplicaOptions {
         return set.sleepAfter;
     }
 
+    public long feedBytesMax() {
+        return set.feedBytesMax;
+    }
+
+    public int parallelQueriesMax() {
+        return set.parallelQueriesMax;
+    }
+
+    /** Returns empty if the kind of the state machine decides. */
+    public Optional<Boolean> haltOnDivergence() {
+        return set.haltOnDivergence;
+    }
+
     public int groupsAtFullSpeed() {
         return set.groupsAtFullSpeed;
     }
@@ -235,6 +249,9 @@ public final class ReplicaOptions {
         private Duration sleepAfter = Duration.ofSeconds(15);
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
+        private long feedBytesMax = 16L << 20;
+        private int parallelQueriesMax = 8;
+        private Optional<Boolean> haltOnDivergence = Optional.empty();
 
         private Builder() {}
 
@@ -424,6 +441,30 @@ public final class ReplicaOptions {
             return this;
         }
 
+        /**
+         * Sets how many bytes of the most recent events this replica keeps for subscribers, in the heap and in each
+         * snapshot. At most 1 GiB. Default: 16 MiB.
+         */
+        public Builder feedBytesMax(long bytes) {
+            feedBytesMax = bytes;
+            return this;
+        }
+
+        /** Sets how many queries of a {@link io.consenso.ViewableState} run at the same time. Default: 8. */
+        public Builder parallelQueriesMax(int queries) {
+            parallelQueriesMax = queries;
+            return this;
+        }
+
+        /**
+         * Sets whether this replica halts if a majority has other results than it has. By default, it does if the state
+         * machine is typed, lies on disk, or has views or effects. Otherwise it only reports the difference.
+         */
+        public Builder haltOnDivergence(boolean halts) {
+            haltOnDivergence = Optional.of(halts);
+            return this;
+        }
+
         /** Throws {@link IllegalArgumentException} if a setting cannot work. */
         public ReplicaOptions build() {
             requirePositive("commandBytesMax", commandBytesMax);
@@ -450,6 +491,11 @@ public final class ReplicaOptions {
             }
             requirePositive("sleepAfter", sleepAfter.toNanos());
             requirePositive("groupsAtFullSpeed", groupsAtFullSpeed);
+            requirePositive("feedBytesMax", feedBytesMax);
+            if (feedBytesMax > 1L << 30) {
+                throw new IllegalArgumentException("feedBytesMax must be at most 1 GiB, is " + feedBytesMax);
+            }
+            requirePositive("parallelQueriesMax", parallelQueriesMax);
             return new ReplicaOptions(copy());
         }
 

@@ -36,7 +36,7 @@ record EngineLabels<M>(EngineFactory.Codec<M> codec, Function<? super M, String>
             return KINDS.getOrDefault(frame.get(0), UNKNOWN);
         }
         try {
-            return text.apply(codec.decode(frame.slice(PREFIX)));
+            return text.apply(codec.decode(Envelope.content(frame)));
         } catch (MalformedFrameException e) {
             return UNKNOWN;
         }

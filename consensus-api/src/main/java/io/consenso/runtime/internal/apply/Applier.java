@@ -4,12 +4,14 @@ package io.consenso.runtime.internal.apply;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.DiskState;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.runtime.internal.digest.RunningDigest;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
@@ -29,11 +31,14 @@ import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+    private static final int TIMERS_PER_ENTRY_MAX = 1_000;
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
@@ -55,6 +61,9 @@ final class Applier {
     private final RemoteSessions remote;
     private final Runnable wake;
     private final Version supported;
+    private final RunningDigest digest;
+    private final @Nullable CommandEffects effects;
+    private final @Nullable DiskState disk;
 
     /** The version of the group at the applied position. */
     private volatile Version version = Version.FIRST;
@@ -66,6 +75,7 @@ final class Applier {
     private long changedAt;
 
     private boolean hasRejected;
+    private boolean isCheck;
 
     /**
      * @param wake called when the loop lane has something to send
@@ -75,6 +85,8 @@ final class Applier {
             ReplicationStyle replication,
             LocalRequests requests,
             Sessions sessions,
+            RunningDigest digest,
+            @Nullable CommandEffects effects,
             Runnable wake) {
         this.context = context;
         this.replication = replication;
@@ -86,6 +98,9 @@ final class Applier {
         this.wake = wake;
         supported = context.version();
         machine = replication.state();
+        this.digest = digest;
+        this.effects = effects;
+        disk = machine.feature(DiskState.class).orElse(null);
         preparation = replication.newPreparation(sessions, context.options());
     }
 
@@ -105,6 +120,12 @@ final class Applier {
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
         sessions.restore(header);
+        digest.restore(header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty());
+        if (effects != null) {
+            effects.restore(header, index);
+        } else if (header.getTimersCount() > 0) {
+            throw new IllegalArgumentException("the snapshot at " + index + " has timers, but the state machine is no EffectSource");
+        }
     }
 
     /**
@@ -113,10 +134,14 @@ final class Applier {
      * @param announce lets the status show the entry. Called before the first future completes, which is before the
      *     end of the entry if its replies are large
      */
-    void apply(Entry entry, Consumer<Entry> announce) throws MalformedFrameException {
+    void apply(Entry entry, Consumer<Entry> announce) throws IOException, MalformedFrameException {
         EntryCodec.Batch batch = EntryCodec.decode(entry.payload());
         if (batch.style() != replication.style()) {
             replication.requireSame(batch.style(), "entry " + entry.index());
+        }
+        isCheck = batch.isCheck();
+        if (effects != null) {
+            effects.beginEntry(entry.index());
         }
         if (batch.version().isPresent()) {
             applyVersionAndIdentity(batch, entry.index());
@@ -126,7 +151,7 @@ final class Applier {
         long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
         // Primary order: an update is valid only for the state that it was computed on.
         boolean isStale = replication.logsUpdates() && batch.base() != changedAt;
-        int ordinal = 0;
+        int ordinal = batch.version().isPresent() ? 0 : fireTimers(entry, timeMillis, batch.seed());
         boolean closes = false;
         for (int i = 0; i < batch.blocks().size(); i++) {
             CommandBlock block = batch.blocks().get(i);
@@ -146,8 +171,36 @@ final class Applier {
             batch.blocks()
                     .forEach(block -> block.open().filter(this::isClosing).ifPresent(request -> close(request, entry)));
         }
+        if (disk != null) {
+            disk.entryApplied();
+        }
         announce.accept(entry);
         answers.deliver();
+    }
+
+    /** Returns whether the last COMMANDS entry asks for a check of the state. */
+    boolean isCheck() {
+        return isCheck;
+    }
+
+    /** Applies the commands of the timers that are due. Returns their number. */
+    private int fireTimers(Entry entry, long timeMillis, long seed) {
+        int fired = 0;
+        for (; effects != null && fired < TIMERS_PER_ENTRY_MAX; fired++) {
+            Timers.Timer timer = effects.pollDue(timeMillis);
+            if (timer == null) {
+                break;
+            }
+            apply(new Command(entry.index(), fired, timeMillis, seed, 0, timer.command()), Bytes.EMPTY);
+        }
+        return fired;
+    }
+
+    /** Returns when the next timer is due by the wall clock: {@link Long#MAX_VALUE} if there is none. */
+    long timerDueMillis() {
+        long first = effects == null ? Long.MAX_VALUE : effects.firstTimerMillis();
+        // The clock of an earlier leader may have been ahead.
+        return first <= sessions.timeMillis() ? Long.MIN_VALUE : first;
     }
 
     private boolean isClosing(OpenSession request) {
@@ -188,6 +241,9 @@ final class Applier {
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
         }
+        if (!Format.DIGESTS.isPartOf(version) && Format.DIGESTS.isPartOf(batch.version().orElseThrow())) {
+            digest.begin();
+        }
         raise(batch.version().orElseThrow(), atIndex);
         batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
         wake.run();
@@ -208,11 +264,7 @@ final class Applier {
         if (identity.historyId() != before.historyId()) {
             LOG.info("{}: the history {} begins at entry {}", context.name(), identity, atIndex);
             sessions.skipIdsOfEarlierHistories(timeMillis);
-            try {
-                machine.historyBegan(timeMillis);
-            } catch (Exception e) {
-                LOG.warn("{}: the state machine's historyBegan() threw at entry {}", context.name(), atIndex, e);
-            }
+            tell("historyBegan", atIndex, () -> machine.historyBegan(timeMillis));
         }
     }
 
@@ -345,9 +397,16 @@ final class Applier {
      * replicas would halt at this entry again after each restart.
      */
     private Reply apply(Command command, Bytes companion) {
+        beginEffects();
         try {
-            return Reply.of(Objects.requireNonNull(replication.apply(command, companion), "the reply is null"));
+            Bytes reply = Objects.requireNonNull(replication.apply(command, companion), "the reply is null");
+            endEffects(true);
+            digest.add(reply);
+            return Reply.of(reply);
         } catch (Exception e) {
+            endEffects(false);
+            // Without the message, which a new build of the application or of the JVM may word differently.
+            digest.add(-1);
             if (!hasRejected) {
                 hasRejected = true;
                 LOG.warn(
@@ -363,10 +422,30 @@ final class Applier {
     private void expire(long session, Entry entry) {
         remote.end(session);
         changedAt = entry.index();
+        tell("sessionExpired", entry.index(), () -> machine.sessionExpired(session, sessions.timeMillis()));
+    }
+
+    /** Calls a method of the state machine that has no reply, but may have effects. */
+    private void tell(String method, long index, Runnable call) {
+        beginEffects();
         try {
-            machine.sessionExpired(session, sessions.timeMillis());
+            call.run();
+            endEffects(true);
         } catch (Exception e) {
-            LOG.warn("{}: the state machine's sessionExpired() threw at entry {}", context.name(), entry.index(), e);
+            endEffects(false);
+            LOG.warn("{}: the state machine's {}() threw at entry {}", context.name(), method, index, e);
+        }
+    }
+
+    private void beginEffects() {
+        if (effects != null) {
+            effects.begin();
+        }
+    }
+
+    private void endEffects(boolean hasReturned) {
+        if (effects != null) {
+            effects.end(hasReturned);
         }
     }
 
@@ -428,6 +507,10 @@ final class Applier {
         }
         if (identity.groupId() != 0) {
             header.setIdentity(IdentityCodec.encode(identity));
+        }
+        digest.capture().ifPresent(header::setDigest);
+        if (effects != null) {
+            effects.capture(header);
         }
         return header.build();
     }

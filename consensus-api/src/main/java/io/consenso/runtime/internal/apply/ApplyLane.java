@@ -9,6 +9,8 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -21,9 +23,9 @@ import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
-import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -56,6 +58,11 @@ public final class ApplyLane {
     private final Applier applier;
     private final StateCapture capture;
     private final QueryRunner queries;
+    private final RunningDigest digest = new RunningDigest();
+    private final StateFeatures features;
+    private final StateCheck check;
+    private final TimerAlarm alarm;
+    private final SnapshotTrigger trigger;
     private final LogTail tail;
     private final LocalRequests requests;
     private final Host host;
@@ -82,6 +89,9 @@ public final class ApplyLane {
 
     private volatile long busySinceNanos = Long.MAX_VALUE;
 
+    /** Whether a snapshot waits until the views of the current state are released. */
+    private boolean isRestoreWaiting;
+
     private boolean isReplyExpiryArmed;
     private volatile boolean isPaused;
     private volatile boolean closing;
@@ -100,6 +110,12 @@ public final class ApplyLane {
 
         /** The replica must halt. */
         void fault(Throwable cause);
+
+        /** A check has digested the whole state. Any thread. */
+        void digested(long index, int digest, boolean isCanonical);
+
+        /** The state machine applies nothing any more. */
+        void stopped();
     }
 
     public ApplyLane(
@@ -112,10 +128,11 @@ public final class ApplyLane {
         this.context = context;
         this.replication = replication;
         machine = replication.state();
+        features = StateFeatures.of(context, replication, digest);
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
-        applier = new Applier(context, replication, requests, sessions, events::wake);
-        queries = new QueryRunner(machine, requests, context.callbacks(), this::isEnding);
+        applier = new Applier(context, replication, requests, sessions, digest, features.effects(), events::wake);
+        queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
         this.tail = tail;
         this.requests = requests;
         host = context.node().host();
@@ -123,8 +140,48 @@ public final class ApplyLane {
         applyingCommitted = timed(this::applyCommitted);
         runningHandedOver = timed(this::runHandedOver);
         this.events = events;
-        capture = new StateCapture(
-                context, lane, machine, applier, trigger, events, this::applied, () -> !isEnding() && appliedIndex > 0);
+        this.trigger = trigger;
+        alarm = new TimerAlarm(host, lane, events::wake);
+        check = new StateCheck(context, machine, features.views(), new FromCheck());
+        capture = new StateCapture(context, lane, machine, applier, trigger, events, this::applied, this::mayCapture);
+    }
+
+    private boolean mayCapture() {
+        return !isEnding() && appliedIndex > 0 && !check.holdsSnapshot();
+    }
+
+    /** Watches the timers of a restored snapshot. Call it when the loop can run. */
+    public void start() {
+        if (features.effects() != null) {
+            lane.execute(() -> alarm.set(applier.timerDueMillis()));
+        }
+    }
+
+    public RunningDigest digest() {
+        return digest;
+    }
+
+    public StateCheck check() {
+        return check;
+    }
+
+    /** Returns the change feed, if the state machine has effects. */
+    public Optional<Feed> feed() {
+        return features.feed();
+    }
+
+    public boolean hasViews() {
+        return features.views().isPresent();
+    }
+
+    /** Returns whether the state machine has effects or views, or lies in files. */
+    public boolean hasFeatures() {
+        return features.isAny();
+    }
+
+    /** Returns whether a timer would fire in an entry with the current time. Any thread. */
+    public boolean isTimerDue() {
+        return alarm.isDue();
     }
 
     /**
@@ -275,38 +332,55 @@ public final class ApplyLane {
      */
     public void restore(
             SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
-        lane.execute(() -> {
-            if (isEnding()) {
-                return;
-            }
-            try {
-                if (snapshot.meta().index() > appliedIndex) {
-                    restoreNow(store, snapshot);
-                    applier.answerFromRestored();
-                    armReplyExpiry();
-                }
-                done.accept(snapshot.meta());
-                serveGranted();
-                executeIfDue();
-            } catch (IntactSnapshots.DamagedException e) {
-                LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
-                lost.run();
-            } catch (Throwable t) {
-                // The state may be half the old one and half the new one.
-                fail(t);
-            }
+        Runnable install = () -> install(store, snapshot, done, lost);
+        lane.execute(!hasViews() ? install : () -> {
+            isRestoreWaiting = true;
+            check.cancel();
+            features.afterLastView(() -> lane.execute(install));
         });
+    }
+
+    private void install(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+        if (isEnding()) {
+            return;
+        }
+        boolean hasWaited = isRestoreWaiting;
+        isRestoreWaiting = false;
+        try {
+            if (snapshot.meta().index() > appliedIndex) {
+                restoreNow(store, snapshot);
+                applier.answerFromRestored();
+                armReplyExpiry();
+                alarm.set(applier.timerDueMillis());
+            }
+            done.accept(snapshot.meta());
+            serveGranted();
+            executeIfDue();
+        } catch (IntactSnapshots.DamagedException e) {
+            LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
+            lost.run();
+        } catch (Throwable t) {
+            // The state may be half the old one and half the new one.
+            fail(t);
+        }
+        if (hasWaited) {
+            schedule();
+        }
     }
 
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
     public void restoreNow(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
         capture.restore(store, snapshot);
         reach(snapshot.meta().index(), snapshot.meta().epoch());
+        digest.reached(appliedIndex, host.nanoTime());
+        features.publish(appliedIndex);
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
     public void close() {
         closing = true;
+        queries.close();
+        check.close();
         lane.execute(() -> {
             stop();
             replyMemory.close();
@@ -314,6 +388,7 @@ public final class ApplyLane {
             runAfterClose();
         });
         lane.close();
+        features.feed().ifPresent(Feed::close);
     }
 
     /** Stops applying entries and fails waiting queries, but does not end the lane. Any thread. */
@@ -324,6 +399,11 @@ public final class ApplyLane {
     private void stop() {
         stopped = true;
         refuseAll();
+        check.cancel();
+        alarm.set(Long.MAX_VALUE);
+        features.outdateViews();
+        features.feed().ifPresent(feed -> feed.stop(ReplicaContext.closedFault()));
+        events.stopped();
     }
 
     private void refuseAll() {
@@ -359,7 +439,7 @@ public final class ApplyLane {
 
     private void applyCommitted() {
         scheduled.set(false);
-        if (isEnding() || isPaused) {
+        if (isEnding() || isPaused || isRestoreWaiting) {
             return;
         }
         try {
@@ -376,6 +456,8 @@ public final class ApplyLane {
                 }
                 apply(entries.get(i));
             }
+            features.publish(appliedIndex);
+            alarm.set(applier.timerDueMillis());
             serveGranted();
             executeIfDue();
             capture.captureIfDue();
@@ -389,21 +471,26 @@ public final class ApplyLane {
         }
     }
 
-    private void apply(Entry entry) throws MalformedFrameException {
+    private void apply(Entry entry) throws Exception {
         if (entry.index() != appliedIndex + 1) {
             throw new InvariantViolation("entry " + entry.index() + " cannot be applied after entry " + appliedIndex);
         }
         if (entry.kind() == Entry.Kind.OMITTED) {
             applier.skip(entry);
         }
+        features.outdateViews();
+        long start = host.nanoTime();
         if (entry.kind() == Entry.Kind.COMMANDS) {
-            long start = host.nanoTime();
             requests.batch(() -> applier.apply(entry, announcing));
             latency.recordNanos(host.nanoTime() - start);
         }
         capture.applied(entry);
         if (appliedIndex != entry.index()) {
             reach(entry);
+        }
+        digest.reached(entry.index(), start);
+        if (entry.kind() == Entry.Kind.COMMANDS && applier.isCheck() && replication.style() != Style.WITNESS) {
+            check.begin(entry.index(), trigger.isInProgress());
         }
     }
 
@@ -423,7 +510,7 @@ public final class ApplyLane {
     }
 
     private void serveGranted() {
-        if (!isPaused) {
+        if (!isPaused && !isRestoreWaiting) {
             queries.serveUpTo(appliedIndex);
         }
     }
@@ -447,5 +534,22 @@ public final class ApplyLane {
     private void fail(Throwable cause) {
         stop();
         events.fault(cause);
+    }
+
+    private final class FromCheck implements StateCheck.Events {
+        @Override
+        public void digested(long index, int stateDigest, boolean isCanonical) {
+            events.digested(index, stateDigest, isCanonical);
+        }
+
+        @Override
+        public void released() {
+            lane.execute(capture::captureIfDue);
+        }
+
+        @Override
+        public void fault(Throwable cause) {
+            events.fault(cause);
+        }
     }
 }

@@ -3,25 +3,39 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Surroundings;
+import java.io.IOError;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Answers queries when the state machine has applied the entries that they must see. Apply lane only. */
+/**
+ * Answers queries when the state machine has applied the entries that they must see. Queries on a view
+ * then run on other lanes. Apply lane only.
+ */
 final class QueryRunner {
     private final ReplicatedState machine;
+    private final boolean isOnDisk;
+    private final Optional<Views> views;
+    private final @Nullable ParallelQueries parallel;
     private final LocalRequests requests;
     private final Reads reads;
     private final Callbacks callbacks;
     private final BooleanSupplier isEnding;
+    private final Consumer<Throwable> fault;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
 
     private record Granted(long atIndex, Queue<Reads.Read> queries) implements Comparable<Granted> {
@@ -31,13 +45,26 @@ final class QueryRunner {
         }
     }
 
-    /** @param isEnding whether the state machine must not be called any more */
-    QueryRunner(ReplicatedState machine, LocalRequests requests, Callbacks callbacks, BooleanSupplier isEnding) {
+    /**
+     * @param isEnding whether the state machine must not be called any more
+     * @param fault halts the replica, on any thread
+     */
+    QueryRunner(
+            ReplicaContext context,
+            ReplicatedState machine,
+            Optional<Views> views,
+            LocalRequests requests,
+            BooleanSupplier isEnding,
+            Consumer<Throwable> fault) {
         this.machine = machine;
+        isOnDisk = machine.feature(DiskState.class).isPresent();
+        this.views = views;
+        parallel = views.isPresent() ? new ParallelQueries(context) : null;
         this.requests = requests;
         reads = requests.reads();
-        this.callbacks = callbacks;
+        callbacks = context.callbacks();
         this.isEnding = isEnding;
+        this.fault = fault;
     }
 
     void add(long atIndex, List<Reads.Read> queries) {
@@ -51,29 +78,97 @@ final class QueryRunner {
             requests.batch(() -> {
                 // A future keeps its answer in memory, so each leaves the queue before the next is answered.
                 for (Reads.Read read = queries.poll(); read != null; read = queries.poll()) {
-                    answer(read);
+                    answer(read, appliedIndex);
                 }
             });
         }
     }
 
-    private void answer(Reads.Read read) {
+    private void answer(Reads.Read read, long appliedIndex) {
         if (isEnding.getAsBoolean()) {
             refuse(read);
             return;
         }
-        reads.leave(read);
-        if (read.future().isDone()) {
+        boolean needsView = parallel != null && !read.isBarrier() && !read.future().isDone();
+        if (!needsView) {
+            reads.leave(read);
+        }
+        if (read.future().isDone() && !needsView) {
             return;
         }
         Bytes reply;
         try {
+            if (needsView && parallel != null) {
+                parallel.submit(new ViewQuery(read, views.orElseThrow().acquire(appliedIndex)));
+                return;
+            }
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            Surroundings.isolate(() -> read.future().completeExceptionally(t));
+            reads.leave(read);
+            fail(read.future(), t);
             return;
         }
         Surroundings.isolate(() -> read.future().complete(reply));
+    }
+
+    private void fail(CompletableFuture<Bytes> future, Throwable thrown) {
+        if (isOnDisk && thrown instanceof IOError) {
+            fault.accept(thrown);
+            callbacks.fail(future, new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
+        } else {
+            Surroundings.isolate(() -> future.completeExceptionally(thrown));
+        }
+    }
+
+    /** A query that runs beside the apply lane. */
+    private final class ViewQuery implements ParallelQueries.Query {
+        private final Reads.Read read;
+        private final Views.Shared view;
+
+        ViewQuery(Reads.Read read, Views.Shared view) {
+            this.read = read;
+            this.view = view;
+        }
+
+        @Override
+        public void run() {
+            CompletableFuture<Bytes> future = read.future();
+            reads.leave(read);
+            Bytes reply;
+            try {
+                // The view is released first, because a callback may close the replica.
+                try {
+                    reply = future.isDone() ? Bytes.EMPTY : view.call(read::runOn);
+                } catch (Exception e) {
+                    if (isOnDisk && !read.hasFunction()) {
+                        DiskErrors.escalate(e);
+                    }
+                    throw e;
+                } finally {
+                    view.release();
+                }
+            } catch (Throwable t) {
+                fail(future, t);
+                return;
+            }
+            Surroundings.isolate(() -> future.complete(reply));
+        }
+
+        @Override
+        public boolean isOver(long nowNanos) {
+            return read.future().isDone() || read.isLate(nowNanos);
+        }
+
+        @Override
+        public void drop() {
+            view.release();
+            if (isEnding.getAsBoolean()) {
+                refuse(read);
+            } else {
+                // It is cancelled, or the loop fails it for its deadline.
+                reads.leave(read);
+            }
+        }
     }
 
     private void refuse(Reads.Read read) {
@@ -83,6 +178,9 @@ final class QueryRunner {
 
     /** Removes queries whose deadline passed while they waited for their index. */
     void dropLate(long nowNanos) {
+        if (parallel != null) {
+            parallel.dropLate(nowNanos);
+        }
         granted.removeIf(waiting -> {
             boolean isOver = waiting.queries().stream()
                     .allMatch(read -> read.isLate(nowNanos) || read.future().isDone());
@@ -96,5 +194,15 @@ final class QueryRunner {
     void refuseAll() {
         granted.forEach(waiting -> waiting.queries().forEach(this::refuse));
         granted.clear();
+        if (parallel != null) {
+            parallel.stop();
+        }
+    }
+
+    /** Waits for the queries that run beside the apply lane. Any thread. */
+    void close() {
+        if (parallel != null) {
+            parallel.close();
+        }
     }
 }

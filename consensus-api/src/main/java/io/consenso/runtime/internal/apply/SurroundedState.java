@@ -5,14 +5,18 @@ package io.consenso.runtime.internal.apply;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
+import io.consenso.DiskState;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
+import io.consenso.ViewableState;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Makes each call of an application's state in the {@link Surroundings} of the thread that has created this object.
@@ -22,26 +26,63 @@ import java.util.List;
 abstract class SurroundedState<S extends ReplicatedState> {
     final S state;
     final Surroundings surroundings = Surroundings.capture();
+    private final Optional<Disk> disk;
 
     private SurroundedState(S state) {
         this.state = state;
+        disk = surroundings.call(() -> state.feature(DiskState.class)).map(Disk::new);
+    }
+
+    /** Calls the state. An error of its disk halts the replica. */
+    final <T> T call(Surroundings.Call<T, RuntimeException> code) {
+        try {
+            return surroundings.call(code);
+        } catch (Exception e) {
+            if (disk.isPresent()) {
+                DiskErrors.escalate(e);
+            }
+            throw e;
+        }
+    }
+
+    final void run(Surroundings.Action<RuntimeException> code) {
+        call(() -> {
+            code.run();
+            return true;
+        });
+    }
+
+    public <T> Optional<T> feature(Class<T> type) {
+        if (type == DiskState.class) {
+            return disk.map(type::cast);
+        } else if (type == ViewableState.class) {
+            return state.feature(ViewableState.class).<ViewableState>map(own -> index -> call(() -> own.view(index))).map(type::cast);
+        }
+        return state.feature(type);
     }
 
     public void sessionExpired(long session, long timeMillis) {
-        surroundings.run(() -> state.sessionExpired(session, timeMillis));
+        run(() -> state.sessionExpired(session, timeMillis));
     }
 
     /** {@code start()} calls this method and {@link #restore} on the thread of the application. */
     public void versionRaised(int version) {
-        surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
+        try {
+            surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
+        } catch (Exception e) {
+            if (disk.isPresent()) {
+                DiskErrors.escalate(e);
+            }
+            throw e;
+        }
     }
 
     public void historyBegan(long timeMillis) {
-        surroundings.run(() -> state.historyBegan(timeMillis));
+        run(() -> state.historyBegan(timeMillis));
     }
 
     public Bytes query(Bytes query) {
-        return surroundings.call(() -> state.query(query));
+        return call(() -> state.query(query));
     }
 
     public ReplicatedState.Snapshot snapshot() {
@@ -63,6 +104,45 @@ abstract class SurroundedState<S extends ReplicatedState> {
         surroundings.runKeepingInterrupt(() -> state.restore(in));
     }
 
+    /** The files of the state. {@code start()} opens them on the thread of the application. */
+    private final class Disk implements DiskState {
+        private final DiskState files;
+
+        Disk(DiskState files) {
+            this.files = files;
+        }
+
+        @Override
+        public void open(Path live) throws IOException {
+            surroundings.runKeepingInterrupt(() -> files.open(live));
+        }
+
+        @Override
+        public void capture(Path target) throws IOException {
+            surroundings.run(() -> files.capture(target));
+        }
+
+        @Override
+        public boolean isImmutable(String name) {
+            return surroundings.call(() -> files.isImmutable(name));
+        }
+
+        @Override
+        public void entryApplied() throws IOException {
+            surroundings.run(files::entryApplied);
+        }
+
+        @Override
+        public int directoriesFrom() {
+            return surroundings.call(files::directoriesFrom);
+        }
+
+        @Override
+        public void close() throws IOException {
+            surroundings.runKeepingInterrupt(files::close);
+        }
+    }
+
     /** For active replication. */
     static final class Active extends SurroundedState<StateMachine> implements StateMachine {
         Active(StateMachine state) {
@@ -71,7 +151,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public Bytes apply(Command command) {
-            return surroundings.call(() -> state.apply(command));
+            return call(() -> state.apply(command));
         }
     }
 
@@ -83,12 +163,12 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public Bytes decide(Bytes command) {
-            return surroundings.call(() -> state.decide(command));
+            return call(() -> state.decide(command));
         }
 
         @Override
         public Bytes apply(Command command, Bytes decision) {
-            return surroundings.call(() -> state.apply(command, decision));
+            return call(() -> state.apply(command, decision));
         }
     }
 
@@ -100,17 +180,17 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public Executed execute(Command request) {
-            return surroundings.call(() -> state.execute(request));
+            return call(() -> state.execute(request));
         }
 
         @Override
         public List<Executed> execute(List<Command> requests) {
-            return surroundings.call(() -> state.execute(requests));
+            return call(() -> state.execute(requests));
         }
 
         @Override
         public void applyUpdate(Bytes update) {
-            surroundings.run(() -> state.applyUpdate(update));
+            run(() -> state.applyUpdate(update));
         }
     }
 }

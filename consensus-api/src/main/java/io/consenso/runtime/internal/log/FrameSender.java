@@ -8,6 +8,7 @@ import io.consenso.Version;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
@@ -44,6 +45,11 @@ public final class FrameSender {
 
     /** A frame whose receiver is determined but whose content is not encoded yet. */
     public record Prepared<T>(PeerId to, Bytes prefix, T message, Function<T, Frame> encoding) {
+        /** Returns the same frame of the engine with a digest. */
+        public Prepared<T> with(DigestSample sample) {
+            return new Prepared<>(to, Envelope.withDigest(prefix, sample), message, encoding);
+        }
+
         private Frame content() {
             return encoding.apply(message);
         }

@@ -59,6 +59,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final EngineFactory.Codec<M> codec;
     private final CurrentEngine<M> current;
     private final ReadyExecutor<M> executor;
+    private final DigestComparison digests;
     private final Ordering ordering;
     private final Operations operations;
     private final Pacing pacing;
@@ -69,7 +70,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final AtomicLong framesDropped = new AtomicLong();
 
     /** @param flush polls the engine and processes the result */
-    FrameRouter(LoopParts<M> parts, LoopWiring<M> wiring, ReadyExecutor<M> executor, Runnable flush) {
+    FrameRouter(LoopParts<M> parts, LoopWiring<M> wiring, ReadyExecutor<M> executor, DigestComparison digests, Runnable flush) {
         context = parts.context();
         host = context.node().host();
         addresses = context.node().addresses();
@@ -83,6 +84,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         codec = protocol.codec();
         current = wiring.current();
         this.executor = executor;
+        this.digests = digests;
         ordering = wiring.ordering();
         operations = wiring.operations();
         pacing = wiring.pacing();
@@ -169,7 +171,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
             if (sender.isLeader()) {
                 pacing.onLeaderFrame(host.nanoTime());
             }
-            onMessage(from, frame.slice(Envelope.LENGTH));
+            onMessage(from, Envelope.content(frame));
+            digests.onFrame(from, frame);
         } catch (MalformedFrameException e) {
             droppedInvalid(from, e);
         }
@@ -204,6 +207,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
             case ENGINE -> {
                 note(from, envelope, frame);
                 onMessage(from, content);
+                digests.onFrame(from, frame);
             }
             case FORWARD -> {
                 Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
@@ -233,6 +237,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                 pacing.onSleepRequest(
                         from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
+            case DIGESTS -> digests.onReport(from, content);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }

@@ -14,8 +14,8 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import java.util.Optional;
 
 /**
- * Proposes the entries without commands that a leader owes its group: a higher version, the identity, and empty ones for
- * a peer that repairs its log. Loop lane only.
+ * Proposes the entries without commands that a leader owes its group: a higher version, the identity, the time for due
+ * timers, checks of the state, and empty ones for a peer that repairs its log. Loop lane only.
  */
 final class GroupEntries {
     private final LoopParts<?> parts;
@@ -30,6 +30,7 @@ final class GroupEntries {
 
     private boolean delaysCommands;
     private boolean isConsulted;
+    private volatile boolean isCheckWanted;
 
     GroupEntries(LoopParts<?> parts, Ordering ordering, SnapshotSupplier supplier) {
         this.parts = parts;
@@ -70,8 +71,20 @@ final class GroupEntries {
         return !delaysCommands;
     }
 
-    /** Appends the empty entries that a peer needs. */
+    /** Lets the next run of a leader log a check of the state. Any thread. */
+    void wantCheck() {
+        isCheckWanted = true;
+    }
+
+    /** Appends the empty entries that timers, a check or a peer need. */
     void afterCommands(Engine<?> engine) {
+        // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
+        if (isCheckWanted) {
+            isCheckWanted = false;
+            ordering.proposeTick(engine, true);
+        } else if (apply.appliedIndex() >= parts.log().tail().lastIndex() && apply.isTimerDue()) {
+            ordering.proposeTick(engine, false);
+        }
         for (long i = supplier.takeMissingEntries(parts.log().tail().lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
         }
@@ -95,6 +108,7 @@ final class GroupEntries {
 
     void leaderChanged() {
         isConsulted = false;
+        isCheckWanted = false;
         versions.leaderChanged();
         identity.mayBeLost();
         inheritedTo = parts.log().tail().lastIndex();

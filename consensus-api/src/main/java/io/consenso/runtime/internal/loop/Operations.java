@@ -84,6 +84,12 @@ public final class Operations {
         return resigned;
     }
 
+    /** Logs a check of the state, if this replica leads. Any thread. */
+    public void check() {
+        groupEntries.wantCheck();
+        parts.lane().wake();
+    }
+
     /** Any thread. */
     public SnapshotDemand demand() {
         return demand;

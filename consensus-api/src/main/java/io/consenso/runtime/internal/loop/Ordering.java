@@ -225,6 +225,11 @@ public final class Ordering {
         propose(engine, EntryCodec.encode(parts.setup().style(), parts.apply().version(), Optional.empty(), 0));
     }
 
+    /** Proposes an entry that has only the time, and may ask for a check of the state. */
+    void proposeTick(Engine<?> engine, boolean isCheck) {
+        propose(engine, EntryCodec.encodeTick(parts.setup().style(), stamp(), random.nextLong(), isCheck));
+    }
+
     private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
         if (!unaccepted.isEmpty()) {
             unaccepted.replaceAll(refused -> proposal(refused.payload()));

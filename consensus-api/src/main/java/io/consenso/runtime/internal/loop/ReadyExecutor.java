@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.Membership;
 import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.log.FrameSender;
@@ -38,8 +39,11 @@ final class ReadyExecutor<M> {
     private final Operations operations;
     private final Pacing pacing;
     private final Consumer<Throwable> writeFailed;
+    private final DigestComparison digests;
+    private final EngineFactory<M> protocol;
+    private long polledAtNanos;
 
-    ReadyExecutor(LoopParts<M> parts, LoopWiring<M> wiring, Consumer<Throwable> writeFailed) {
+    ReadyExecutor(LoopParts<M> parts, LoopWiring<M> wiring, DigestComparison digests, Consumer<Throwable> writeFailed) {
         this.parts = parts;
         log = parts.log();
         frames = parts.frames();
@@ -54,9 +58,12 @@ final class ReadyExecutor<M> {
         operations = wiring.operations();
         pacing = wiring.pacing();
         this.writeFailed = writeFailed;
+        this.digests = digests;
+        protocol = parts.setup().engine();
     }
 
     void execute(Ready<M> polled, long nowNanos) {
+        polledAtNanos = nowNanos;
         Progress before = current.progress();
         Ready<M> ready = shortPath.isSteady() ? polled : followMembers(before, polled);
         Log.Batch change = log.append(ready);
@@ -92,7 +99,9 @@ final class ReadyExecutor<M> {
     }
 
     private FrameSender.Prepared<M> prepare(Ready.Send<M> message, long writeCount) {
-        return frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
+        FrameSender.Prepared<M> frame = frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
+        // The next entries may replace a commit notice.
+        return protocol.isCommitNotice(message.message()) ? frame : digests.addTo(frame, polledAtNanos);
     }
 
     /** Returns the frames that depend on the writes so far. */

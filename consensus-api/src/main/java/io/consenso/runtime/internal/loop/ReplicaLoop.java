@@ -59,6 +59,7 @@ public final class ReplicaLoop<M> {
     private final ReadyExecutor<M> executor;
     private final FrameRouter<M> router;
     private final LoopEnd end;
+    private final DigestComparison digests;
 
     /** Whether the result of a poll is only partly processed. */
     private boolean isProcessing;
@@ -91,8 +92,9 @@ public final class ReplicaLoop<M> {
         memory = wiring.memory();
         readAhead = wiring.readAhead();
         end = new LoopEnd(parts, wiring);
-        executor = new ReadyExecutor<>(parts, wiring, end::writeFailed);
-        router = new FrameRouter<>(parts, wiring, executor, this::flush);
+        digests = new DigestComparison(parts, current, end::halt);
+        executor = new ReadyExecutor<>(parts, wiring, digests, end::writeFailed);
+        router = new FrameRouter<>(parts, wiring, executor, digests, this::flush);
         lane.drive(this::run);
         current.begin();
         pacing.start(host.nanoTime());
@@ -310,6 +312,10 @@ public final class ReplicaLoop<M> {
 
     public FrameRouter<M> router() {
         return router;
+    }
+
+    public DigestComparison digests() {
+        return digests;
     }
 
     public LoopEnd end() {

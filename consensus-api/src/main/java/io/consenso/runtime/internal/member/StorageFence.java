@@ -66,7 +66,7 @@ public final class StorageFence {
             case CONFIG_MISMATCH -> !isOther(from, storageId);
             // An invitation or a confirmation also counts if its sender has a new storage.
             case HELLO, HELLO_CONFIRMED -> !stored.isMember() || !refuses(from, storageId);
-            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED ->
+            case ENGINE, FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK, SLEEP, ASLEEP, WAKE, REMOVED, DIGESTS ->
                 stored.isMember() && isKnown && !refuses(from, storageId);
         };
     }

@@ -22,7 +22,7 @@ public final class CloseWait {
     }
 
     /** Closes the lane, and waits for its tasks as long as time is left. */
-    void close(Host.Lane lane) {
+    public void close(Host.Lane lane) {
         long start = host.nanoTime();
         lane.close(Math.max(0, leftNanos));
         leftNanos -= host.nanoTime() - start;

@@ -29,8 +29,7 @@ final class AnswerRoom {
     private final ReplicaContext context;
     private final Map<PeerId, Integer> refusedBytes = new ConcurrentHashMap<>();
 
-    /** Apply lane only. */
-    private long trialAtNanos = Long.MIN_VALUE;
+    private volatile long trialAtNanos = Long.MIN_VALUE;
 
     /** Ends a query without its answer. */
     static final class Missing extends RuntimeException {
@@ -57,7 +56,7 @@ final class AnswerRoom {
         return bytes <= SHORT_BYTES_MAX || context.transport().hasRoom(client, (long) bytes + HEADER_BYTES);
     }
 
-    /** Throws {@link Missing} if the next query of this client should not run. Apply lane. */
+    /** Throws {@link Missing} if the next query of this client should not run. */
     void requireForQuery(PeerId client) {
         Integer expected = refusedBytes.get(client);
         if (expected == null || hasRoom(client, expected)) {

@@ -27,9 +27,11 @@ import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.CommandsFrame;
+import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.AwaitedCalls;
 import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientCommands;
 import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientQuery;
@@ -67,6 +69,7 @@ public final class ClientServer implements Transport.Receiver {
     private final MemoryBudget.Account memory;
     private final RemoteCalls calls;
     private final AnswerRoom room;
+    private final RemoteFeed feed;
     private final long requestBytesMax;
 
     /** Since when the commands of a client have found no room. */
@@ -87,6 +90,7 @@ public final class ClientServer implements Transport.Receiver {
         memory = context.node().clientMemory().openGroup();
         calls = new RemoteCalls(context, sessions, memory);
         room = new AnswerRoom(context);
+        feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
     }
 
@@ -184,7 +188,7 @@ public final class ClientServer implements Transport.Receiver {
      */
     private boolean serves(GroupIdentity client, ClientRequest request) {
         Optional<GroupIdentity> own = context.identity().get();
-        boolean isLocal = request.hasStatus() || (request.hasCheckpoint() && !request.getCheckpoint());
+        boolean isLocal = request.hasStatus() || request.hasChecked() || (request.hasCheckpoint() && !request.getCheckpoint());
         return isLocal
                 ? own.filter(client::differsFrom).isEmpty()
                 : own.filter(known -> known.confirms(client)).isPresent();
@@ -277,6 +281,7 @@ public final class ClientServer implements Transport.Receiver {
                 case QUERY ->
                     replica.query(frame.query(), mode(request.getQuery()), () -> room.requireForQuery(client))
                             .thenApply(value -> answer(client, value));
+                case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
                 case STATUS -> CompletableFuture.completedFuture(status());
                 default -> administer(client, request);
             };
@@ -289,7 +294,7 @@ public final class ClientServer implements Transport.Receiver {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         }
-        if (RemoteCalls.isChange(request) && !leads()) {
+        if ((RemoteCalls.isChange(request) || request.hasCheck()) && !leads()) {
             return CompletableFuture.completedFuture(location());
         }
         return switch (request.getRequestCase()) {
@@ -300,6 +305,8 @@ public final class ClientServer implements Transport.Receiver {
                 replica.transferLeadership(PeerId.of(request.getTransferTo()))
                         .thenApply(done -> ClientReply.newBuilder());
             case CHECKPOINT -> checkpoint(request.getCheckpoint());
+            case CHECK -> replica.check().thenApply(index -> ClientReply.newBuilder().setCheck(CheckReply.newBuilder().setIndex(index)));
+            case CHECKED -> CompletableFuture.completedFuture(ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
             case READ_SNAPSHOT -> read(client, request.getReadSnapshot());
             default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
         };
@@ -360,6 +367,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setMembership(MembershipCodec.toByteString(status.membership()))
                 .setLive(health.isLive());
         health.problem().ifPresent(report::setProblem);
+        replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
         return ClientReply.newBuilder().setStatus(report);
     }
 
@@ -397,7 +405,7 @@ public final class ClientServer implements Transport.Receiver {
     }
 
     private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {
-        if (cause instanceof ConsensusException.ChangeRefused) {
+        if (cause instanceof ConsensusException.ChangeRefused || cause instanceof ConsensusException.NotSupported) {
             return ClientFailure.Kind.REFUSED;
         } else if (cause instanceof ConsensusException.TooLarge) {
             return ClientFailure.Kind.TOO_LARGE;

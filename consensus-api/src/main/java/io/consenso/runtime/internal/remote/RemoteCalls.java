@@ -105,7 +105,7 @@ final class RemoteCalls {
     }
 
     private boolean admit(Id id, Call call, ClientRequest request, int frameBytes) {
-        CallLimit limit = request.hasQuery() ? queries : adminCalls;
+        CallLimit limit = request.hasQuery() || request.hasFeed() ? queries : adminCalls;
         if (!limit.tryAcquire(frameBytes)) {
             return refuse(id, request, false);
         }

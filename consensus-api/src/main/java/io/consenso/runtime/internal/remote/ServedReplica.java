@@ -3,12 +3,17 @@
 package io.consenso.runtime.internal.remote;
 
 import io.consenso.Bytes;
+import io.consenso.Divergence;
+import io.consenso.EventPosition;
 import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
+import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.proto.CheckReply;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +34,19 @@ public interface ServedReplica {
     CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced);
 
     CompletableFuture<Membership> replaceStorage(PeerId peer);
+
+    /** Returns a page of the change feed; see {@code Feed.read}. */
+    CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos);
+
+    CompletableFuture<EventPosition> feedEnd();
+
+    /** Logs a check of the state on the leader, and returns its index. */
+    CompletableFuture<Long> check();
+
+    /** Returns the outcome of the check at this entry. */
+    CheckReply checked(long index);
+
+    List<Divergence> divergences();
 
     Status status();
 

@@ -11,6 +11,7 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
@@ -48,12 +49,16 @@ import org.slf4j.LoggerFactory;
 final class ReplicaAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaAssembly.class);
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(10);
+    private static final int PAGE_BYTES = 32 << 10;
 
     final ReplicaLog log;
     final LocalRequests requests;
     final ApplyLane apply;
     final Snapshots snapshots;
     final ReplicaLoop<?> loop;
+
+    /** Empty if the state machine has no effects. */
+    final Optional<Subscriptions> subscriptions;
 
     private final ReplicaContext context;
     private final LoopLane lane;
@@ -88,6 +93,9 @@ final class ReplicaAssembly {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, context.self(), setup.founders(), context.host().nanoTime());
         apply = new ApplyLane(context, replication, tail, requests, trigger, new FromApply());
+        subscriptions = apply.feed()
+                .map(feed -> new Subscriptions(
+                        context.name(), context.host(), from -> feed.read(from, PAGE_BYTES, Long.MAX_VALUE)));
         IntactSnapshots store = new IntactSnapshots(context.storage(), context.group());
         // Only a member can be repaired. For others, the store says what is wrong.
         Optional<SnapshotStore.Stored> newest = state.isMember()
@@ -133,6 +141,7 @@ final class ReplicaAssembly {
                 : Optional.empty();
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
         lane.wake();
+        apply.start();
     }
 
     CompletableFuture<SnapshotMeta> checkpoint() {
@@ -159,6 +168,7 @@ final class ReplicaAssembly {
         snapshots.close();
         clients.ifPresent(ClientServer::close);
         context.node().log().awaitWritten();
+        subscriptions.ifPresent(open -> open.close(ReplicaContext.closedFault(), wait));
         context.callbacks().close(wait);
         context.host().closed();
         return true;
@@ -247,6 +257,16 @@ final class ReplicaAssembly {
         @Override
         public void fault(Throwable cause) {
             loop.end().halt(cause);
+        }
+
+        @Override
+        public void digested(long index, int digest, boolean isCanonical) {
+            loop.digests().checked(index, digest, isCanonical);
+        }
+
+        @Override
+        public void stopped() {
+            subscriptions.ifPresent(open -> open.stop(ReplicaContext.closedFault()));
         }
     }
 }

@@ -4,18 +4,25 @@ package io.consenso.runtime.internal.replica;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.Divergence;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
+import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
+import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.member.MembershipRequests;
@@ -25,11 +32,16 @@ import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.HistoryQuery;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.CheckReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,16 +94,83 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck) {
+        return query(query, mode, remoteCheck, null);
+    }
+
+    /** Runs a function on a view of the state. */
+    public <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
+        if (setup.kind().hasState() && !apply.hasViews()) {
+            return CompletableFuture.failedFuture(new ConsensusException.NotSupported("the state machine is no ViewableState"));
+        }
+        AtomicReference<T> result = new AtomicReference<>();
+        CompletableFuture<Bytes> ran = query(Bytes.EMPTY, mode, null, view -> {
+            result.set(function.apply(view));
+            return Bytes.EMPTY;
+        });
+        return MappedFuture.of(ran, empty -> result.get());
+    }
+
+    public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+        return parts.subscriptions.map(open -> open.from(from)).orElseGet(() -> Subscriptions.failing(noFeed()));
+    }
+
+    @Override
+    public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
+        return apply.feed().map(feed -> feed.read(from, bytesMax, untilNanos)).orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
+    }
+
+    @Override
+    public CompletableFuture<EventPosition> feedEnd() {
+        return apply.feed().isEmpty()
+                ? CompletableFuture.failedFuture(noFeed())
+                : MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null), passed -> EventPosition.after(position()));
+    }
+
+    private ConsensusException noFeed() {
+        return setup.kind().hasState()
+                ? new ConsensusException.NotSupported("the state machine emits no events, because it is no EffectSource")
+                : new ConsensusException.NotLeader(context.self() + " is a witness, which has no events", leader.get());
+    }
+
+    @Override
+    public List<Divergence> divergences() {
+        return loop.digests().known();
+    }
+
+    @Override
+    public CompletableFuture<Long> check() {
+        if (!Format.DIGESTS.isPartOf(apply.version())) {
+            throw new IllegalArgumentException("a check needs version 3 of the library on all members");
+        }
+        CompletableFuture<Long> logged = apply.check().next();
+        context.callbacks().failAfter(context.options().requestTimeout(), logged);
+        loop.operations().check();
+        return logged;
+    }
+
+    @Override
+    public CheckReply checked(long index) {
+        if (!setup.kind().hasState()) {
+            return CheckReply.newBuilder().setProblem("it is a witness").build();
+        }
+        boolean hasHalted = loop.fault().isPresent();
+        CheckReply outcome = apply.check().outcome(index, apply.appliedIndex());
+        return hasHalted && !outcome.hasDigest() ? outcome.toBuilder().setProblem("it has halted").build() : outcome;
+    }
+
+    private CompletableFuture<Bytes> query(
+            Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
         CompletableFuture<Bytes> future = new CompletableFuture<>();
         try {
             setup.kind().requireServes(context.self(), leader);
             if (mode.history().isPresent()) {
                 ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
                 return new HistoryQuery(context.identity(), mode.history().get(), query)
-                        .run(bytes -> query(bytes, atIndex, remoteCheck));
+                        .run(bytes -> query(bytes, atIndex, remoteCheck, function));
             }
             long now = context.host().nanoTime();
             Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
+            read.readWith(function);
             OptionalLong index = requests.reads().knownIndex(mode, now);
             if (index.isPresent()) {
                 requests.queryLocally(read);

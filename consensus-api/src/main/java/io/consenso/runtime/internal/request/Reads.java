@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
+import io.consenso.StateView;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +80,7 @@ public final class Reads {
     /** A query and the future for its reply. */
     public static final class Read {
         private final Bytes query;
+        private @Nullable Function<StateView, Bytes> function;
         private final boolean trustsLease;
         private final @Nullable Runnable remoteCheck;
         private final long deadlineNanos;
@@ -119,6 +122,23 @@ public final class Reads {
             return isBarrier() ? Bytes.EMPTY : machine.query(query);
         }
 
+        /** Lets a function read the view, in place of the query. Call it before the query is submitted. */
+        public void readWith(@Nullable Function<StateView, Bytes> reader) {
+            function = reader;
+        }
+
+        public boolean hasFunction() {
+            return function != null;
+        }
+
+        /** Returns the answer of a view. */
+        public Bytes runOn(StateView view) {
+            if (remoteCheck != null) {
+                remoteCheck.run();
+            }
+            return function == null ? view.query(query) : function.apply(view);
+        }
+
         private boolean isRemote() {
             return remoteCheck != null;
         }
@@ -128,7 +148,7 @@ public final class Reads {
         }
 
         @SuppressWarnings("ReferenceEquality") // an application may send the same bytes
-        private boolean isBarrier() {
+        public boolean isBarrier() {
             return query == BARRIER;
         }
 

@@ -115,6 +115,10 @@ public final class SnapshotTrigger {
         return new Kept(Math.max(0, appliedIndex - trailing), marks.keptFrom().index());
     }
 
+    public boolean isInProgress() {
+        return inProgress;
+    }
+
     /** Returns whether a snapshot is due, unless one is in progress. */
     public boolean isDue(long nowNanos) {
         if (isRetry) {

@@ -31,6 +31,7 @@ public final class EntryCodec {
      *     styles
      * @param version the version that the group has from this entry on; empty if the entry does not change it
      * @param identity the identity that the group has from this entry on; empty if the entry does not change it
+     * @param isCheck whether the replicas digest their states after the entry
      * @param blocks the blocks, in order; their bytes are slices of the payload
      */
     public record Batch(
@@ -40,6 +41,7 @@ public final class EntryCodec {
             long base,
             Optional<Version> version,
             Optional<GroupIdentity> identity,
+            boolean isCheck,
             List<CommandBlock> blocks) {}
 
     /** Encodes commands for active replication. */
@@ -67,6 +69,16 @@ public final class EntryCodec {
         EntryHeader.Builder header = EntryHeader.newBuilder().setStyle(style).setVersion(toProto(version));
         identity.ifPresent(id -> header.setIdentity(IdentityCodec.encode(id)).setTimeMillis(timeMillis));
         return Headers.encode(header.build());
+    }
+
+    /** Encodes an entry without commands, which lets timers fire and may ask for a check of the state. */
+    public static Bytes encodeTick(Style style, long timeMillis, long seed, boolean isCheck) {
+        return Headers.encode(EntryHeader.newBuilder()
+                .setTimeMillis(timeMillis)
+                .setSeed(seed)
+                .setStyle(style)
+                .setCheck(isCheck)
+                .build());
     }
 
     public static GroupVersion toProto(Version version) {
@@ -123,6 +135,7 @@ public final class EntryCodec {
                 header.getBase(),
                 header.hasVersion() ? Optional.of(fromProto(header.getVersion())) : Optional.empty(),
                 header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty(),
+                header.getCheck(),
                 blocks);
     }
 

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The prefix of every frame. It contains the storage ids of the sender and the receiver. A replica may lose its storage
@@ -34,6 +35,10 @@ public record Envelope(
     /** The number of bytes before the content. */
     public static final int LENGTH = 40;
 
+    /** A frame of the engine with a {@link DigestSample} before its content. Only from version 3 of the library on. */
+    private static final byte ENGINE_WITH_DIGEST = 0x41;
+
+    private static final int DIGEST_LENGTH = Long.BYTES + Integer.BYTES;
     private static final Kind[] KINDS = Kind.values();
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -82,7 +87,9 @@ public record Envelope(
         /** The sender is awake and needs the leader. With content, it is one of the {@link StopNotices}. */
         WAKE(12),
         /** The receiver is not a member any more. This is the reply to its WAKE. */
-        REMOVED(13);
+        REMOVED(13),
+        /** The recent digests of the sender. */
+        DIGESTS(14);
 
         private final byte code;
 
@@ -97,10 +104,13 @@ public record Envelope(
 
         /** Returns whether the frame has this kind, without parsing it. */
         public boolean isOf(Bytes frame) {
-            return !frame.isEmpty() && frame.get(0) == code;
+            return !frame.isEmpty() && (frame.get(0) == code || (this == ENGINE && hasDigest(frame)));
         }
 
         private static Kind of(byte code) throws MalformedFrameException {
+            if (code == ENGINE_WITH_DIGEST) {
+                return ENGINE;
+            }
             for (Kind kind : KINDS) {
                 if (kind.code == code) {
                     return kind;
@@ -154,7 +164,12 @@ public record Envelope(
     public record Constants(long first, long second, long third) {
         /** The frame must be valid. */
         public static Constants of(Bytes frame) {
-            return new Constants(longAt(frame, 0), longAt(frame, Long.BYTES), third(frame));
+            return new Constants(first(frame), longAt(frame, Long.BYTES), third(frame));
+        }
+
+        private static long first(Bytes frame) {
+            long first = longAt(frame, 0);
+            return hasDigest(frame) ? first ^ ((long) (ENGINE_WITH_DIGEST ^ Kind.ENGINE.code) << 56) : first;
         }
 
         private static long third(Bytes frame) {
@@ -162,8 +177,8 @@ public record Envelope(
         }
 
         public boolean matches(Bytes frame) {
-            return frame.length() >= LENGTH
-                    && first == longAt(frame, 0)
+            return frame.length() >= contentAt(frame)
+                    && first == first(frame)
                     && second == longAt(frame, Long.BYTES)
                     && third == third(frame);
         }
@@ -177,6 +192,33 @@ public record Envelope(
     /** Returns {@link Disks#seenCount} of a valid frame. */
     public static long seenCount(Bytes frame) {
         return longAt(frame, SEEN_COUNT_AT);
+    }
+
+    /** Returns the prefix of a frame of the engine with a digest added. */
+    public static Bytes withDigest(Bytes prefix, DigestSample sample) {
+        ByteBuffer longer = ByteBuffer.allocate(LENGTH + DIGEST_LENGTH);
+        prefix.copyTo(longer);
+        return Bytes.wrap(longer.putLong(sample.index()).putInt(sample.digest()).put(0, ENGINE_WITH_DIGEST).array());
+    }
+
+    /** Returns the digest in a valid frame, if it has one. */
+    public static @Nullable DigestSample digest(Bytes frame) {
+        return hasDigest(frame)
+                ? new DigestSample(longAt(frame, LENGTH), frame.slice(LENGTH + Long.BYTES).asByteBuffer().getInt())
+                : null;
+    }
+
+    /** Returns the content of a frame. It is empty if the frame is too short. */
+    public static Bytes content(Bytes frame) {
+        return frame.slice(Math.min(frame.length(), contentAt(frame)));
+    }
+
+    private static int contentAt(Bytes frame) {
+        return hasDigest(frame) ? LENGTH + DIGEST_LENGTH : LENGTH;
+    }
+
+    private static boolean hasDigest(Bytes frame) {
+        return !frame.isEmpty() && frame.get(0) == ENGINE_WITH_DIGEST;
     }
 
     private static long longAt(Bytes frame, int position) {
@@ -202,7 +244,7 @@ public record Envelope(
     }
 
     public static Envelope parse(Bytes frame) throws MalformedFrameException {
-        if (frame.length() < LENGTH) {
+        if (frame.length() < contentAt(frame)) {
             throw new MalformedFrameException("the frame is too short: " + frame.length() + " bytes");
         }
         ByteBuffer fields = frame.asByteBuffer();
@@ -214,6 +256,6 @@ public record Envelope(
                 new Version(Short.toUnsignedInt(fields.getShort()), fields.getInt()),
                 new Disks(fields.getLong(), fields.getLong(), (byte) (last & 0xf)),
                 last >> 4,
-                frame.slice(LENGTH));
+                content(frame));
     }
 }

@@ -132,7 +132,7 @@ final class PlainEntries {
         }
         return isOtherForm || position != headerEnd
                 ? null
-                : new EntryCodec.Batch(time, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), blocks);
+                : new EntryCodec.Batch(time, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks);
     }
 
     /** Reads the length of a message, and returns where it ends. */

@@ -1,0 +1,151 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.Effects;
+import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.Style;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the effects of each call of the state machine, and makes them part of the timers, the feed and the digest if
+ * the call returns. Apply lane only.
+ */
+final class CommandEffects implements Effects {
+    private static final int EVENT_OVERHEAD_BYTES = 32;
+
+    private final Style style;
+    private final Feed feed;
+    private final RunningDigest digest;
+    private final Timers timers = new Timers();
+
+    // Of the current entry.
+    private long index;
+    private int eventCount;
+    private long timersBefore;
+
+    // Of the current call.
+    private @Nullable Thread caller;
+    private final List<Bytes> events = new ArrayList<>();
+    private long eventBytes;
+    private final ArrayDeque<Runnable> undo = new ArrayDeque<>();
+    private long digestBefore;
+
+    CommandEffects(Style style, Feed feed, RunningDigest digest) {
+        this.style = style;
+        this.feed = feed;
+        this.digest = digest;
+    }
+
+    Feed feed() {
+        return feed;
+    }
+
+    void beginEntry(long entryIndex) {
+        index = entryIndex;
+        eventCount = 0;
+        timersBefore = timers.nextNumber();
+    }
+
+    /** Removes and returns the next timer that fires in this entry. One that the entry has set waits for the next. */
+    Timers.@Nullable Timer pollDue(long timeMillis) {
+        return timers.pollDue(timeMillis, timersBefore);
+    }
+
+    long firstTimerMillis() {
+        return timers.firstMillis();
+    }
+
+    /** Allows effects on this thread until {@link #end}. */
+    void begin() {
+        caller = Thread.currentThread();
+        digestBefore = digest.mark();
+    }
+
+    /** Keeps or discards the effects of the call. */
+    void end(boolean hasReturned) {
+        caller = null;
+        if (!hasReturned) {
+            undo.forEach(Runnable::run);
+            digest.reset(digestBefore);
+        } else if (!events.isEmpty()) {
+            feed.add(index, eventCount, events);
+            eventCount += events.size();
+        }
+        events.clear();
+        eventBytes = 0;
+        undo.clear();
+    }
+
+    @Override
+    public void emit(Bytes event) {
+        requireCall();
+        if (event.length() > BYTES_MAX) {
+            throw new ConsensusException.Rejected("an event has " + event.length() + " bytes; at most " + BYTES_MAX);
+        } else if (eventBytes + event.length() + EVENT_OVERHEAD_BYTES > COMMAND_EVENT_BYTES_MAX) {
+            throw new ConsensusException.Rejected("the events of a command exceed " + COMMAND_EVENT_BYTES_MAX + " bytes");
+        }
+        events.add(event);
+        eventBytes += event.length() + EVENT_OVERHEAD_BYTES;
+        digest.add(event);
+    }
+
+    @Override
+    public void schedule(String name, long atMillis, Bytes command) {
+        requireCall();
+        if (style != Style.ACTIVE) {
+            throw new UnsupportedOperationException("only a StateMachine can set timers");
+        }
+        String stored = Timers.storedName(name);
+        put(stored, timers.create(stored, atMillis, command));
+        digest.add(atMillis);
+        digest.add(command);
+    }
+
+    @Override
+    public boolean cancel(String name) {
+        requireCall();
+        return put(Timers.storedName(name), null);
+    }
+
+    private boolean put(String name, Timers.@Nullable Timer timer) {
+        Timers.Timer former = timers.put(name, timer);
+        undo.push(() -> timers.put(name, former));
+        digest.add(name.hashCode());
+        return former != null;
+    }
+
+    @Override
+    public void digest(Bytes change) {
+        if (isInCall()) {
+            digest.add(change);
+        }
+    }
+
+    private boolean isInCall() {
+        return Thread.currentThread().equals(caller);
+    }
+
+    private void requireCall() {
+        if (!isInCall()) {
+            throw new IllegalStateException("effects are allowed only while the replica applies a command");
+        }
+    }
+
+    void capture(SnapshotHeader.Builder header) {
+        header.addAllTimers(timers.capture()).setFeed(feed.capture());
+    }
+
+    void restore(SnapshotHeader header, long snapshotIndex) {
+        timers.restore(header.getTimersList());
+        feed.restore(header.hasFeed() ? Optional.of(header.getFeed()) : Optional.empty(), snapshotIndex);
+    }
+}

@@ -1,0 +1,113 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Runs queries on a limited number of lanes, in the order of their arrival. Thread-safe. */
+final class ParallelQueries {
+    private final ReplicaContext context;
+
+    // Guarded by this.
+    private final ArrayDeque<Query> waiting = new ArrayDeque<>();
+    private final List<Host.Lane> lanes = new ArrayList<>();
+    private final ArrayDeque<Host.Lane> idle = new ArrayDeque<>();
+
+    /** Whether a lane was woken that has not taken a query yet. It wakes the next one if there are more. */
+    private boolean isStarting;
+
+    private boolean isStopped;
+
+    /** A query with its view. Exactly one of {@link #run} and {@link #drop} is called. */
+    interface Query {
+        void run();
+
+        boolean isOver(long nowNanos);
+
+        void drop();
+    }
+
+    ParallelQueries(ReplicaContext context) {
+        this.context = context;
+    }
+
+    void submit(Query query) {
+        synchronized (this) {
+            if (!isStopped) {
+                waiting.add(query);
+                wakeLane();
+                return;
+            }
+        }
+        query.drop();
+    }
+
+    private void wakeLane() {
+        if (isStarting || waiting.isEmpty()) {
+            return;
+        }
+        if (idle.isEmpty() && lanes.size() < context.options().parallelQueriesMax()) {
+            Host.Lane another = context.host().lane(context.name() + "-query-" + (lanes.size() + 1));
+            lanes.add(another);
+            idle.push(another);
+        }
+        Host.Lane lane = idle.poll();
+        if (lane != null) {
+            isStarting = true;
+            lane.defer(() -> work(lane));
+        }
+    }
+
+    private void work(Host.Lane lane) {
+        for (Query query = next(lane, true); query != null; query = next(lane, false)) {
+            query.run();
+        }
+    }
+
+    private synchronized @Nullable Query next(Host.Lane lane, boolean isFirst) {
+        isStarting &= !isFirst;
+        Query query = waiting.poll();
+        if (query == null) {
+            idle.push(lane);
+        }
+        wakeLane();
+        return query;
+    }
+
+    /** Drops the waiting queries that are cancelled or past their deadline. */
+    void dropLate(long nowNanos) {
+        drop(query -> query.isOver(nowNanos));
+    }
+
+    /** Drops all waiting queries, now and later. */
+    void stop() {
+        synchronized (this) {
+            isStopped = true;
+        }
+        drop(query -> true);
+    }
+
+    private void drop(Predicate<Query> condition) {
+        List<Query> dropped = new ArrayList<>();
+        synchronized (this) {
+            waiting.removeIf(query -> condition.test(query) && dropped.add(query));
+        }
+        dropped.forEach(Query::drop);
+    }
+
+    /** Stops, and waits for the running queries. */
+    void close() {
+        stop();
+        List<Host.Lane> all;
+        synchronized (this) {
+            all = List.copyOf(lanes);
+        }
+        all.forEach(Host.Lane::close);
+    }
+}

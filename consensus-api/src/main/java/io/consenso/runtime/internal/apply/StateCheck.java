@@ -1,0 +1,245 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.DiskState;
+import io.consenso.ForeignText;
+import io.consenso.ReplicatedState;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.CheckReply;
+import io.consenso.spi.Host;
+import java.io.BufferedOutputStream;
+import java.io.IOError;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Digests the whole state at the entry of a check. The apply lane only takes a view or a snapshot, and another lane reads
+ * it. Only the newest check runs. Apply lane only, unless a method says otherwise.
+ */
+public final class StateCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(StateCheck.class);
+    private static final int SHOWN_BYTES = 16;
+
+    private final ReplicaContext context;
+    private final ReplicatedState machine;
+    private final Optional<Views> views;
+    private final Events events;
+
+    // Guarded by this.
+    private Host.@Nullable Lane lane;
+    private CompletableFuture<Long> next = new CompletableFuture<>();
+    private CheckReply last = CheckReply.getDefaultInstance();
+    private boolean isClosed;
+
+    /** The entry of the check that may continue, or 0. */
+    private volatile long wanted;
+
+    private volatile boolean holdsSnapshot;
+
+    /** Receives the outcomes of checks, on any thread. */
+    interface Events {
+        /** @param isCanonical whether the bytes were those of a view, and not those of a snapshot */
+        void digested(long index, int digest, boolean isCanonical);
+
+        /** The state machine may be asked for a snapshot again. */
+        void released();
+
+        void fault(Throwable cause);
+    }
+
+    StateCheck(ReplicaContext context, ReplicatedState machine, Optional<Views> views, Events events) {
+        this.context = context;
+        this.machine = machine;
+        this.views = views;
+        this.events = events;
+    }
+
+    /** Returns the index of the next check that this replica applies. Any thread. */
+    public synchronized CompletableFuture<Long> next() {
+        return next.copy();
+    }
+
+    /**
+     * Returns the outcome of the check at this entry. Any thread.
+     *
+     * @param appliedIndex read before this call
+     */
+    public synchronized CheckReply outcome(long index, long appliedIndex) {
+        CheckReply.Builder reply = CheckReply.newBuilder().setIndex(index);
+        if (last.getIndex() == index) {
+            return last;
+        } else if (last.getIndex() > index) {
+            reply.setProblem("a newer check has begun");
+        } else if (appliedIndex > index) {
+            reply.setProblem("it has restored a snapshot after that entry");
+        }
+        return reply.build();
+    }
+
+    /** A state machine need not support two snapshots at a time. */
+    boolean holdsSnapshot() {
+        return holdsSnapshot;
+    }
+
+    /** Begins a check of the current state, which is at this index. */
+    void begin(long index, boolean isCapturing) {
+        wanted = index;
+        CompletableFuture<Long> begun;
+        Host.Lane digesting;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            last = CheckReply.newBuilder().setIndex(index).build();
+            begun = next;
+            next = new CompletableFuture<>();
+            lane = lane == null ? context.host().lane(context.name() + "-check") : lane;
+            digesting = lane;
+        }
+        boolean hasStream = machine.feature(DiskState.class).isEmpty();
+        Task task = new Task(index, hasStream);
+        try {
+            task.view = views.map(all -> all.acquire(index)).orElse(null);
+            if (hasStream && !isCapturing && !holdsSnapshot) {
+                task.snapshot = machine.snapshot();
+                holdsSnapshot = true;
+            }
+        } catch (Exception e) {
+            task.failure = e;
+        }
+        synchronized (this) {
+            // A closed lane would drop the task, and with it the view.
+            if (!isClosed) {
+                digesting.defer(task);
+                begun.complete(index);
+                return;
+            }
+        }
+        task.release();
+    }
+
+    /** Ends the running check soon. Any thread. */
+    void cancel() {
+        wanted = 0;
+    }
+
+    /** Cancels, and waits for the running check. Any thread. */
+    void close() {
+        Host.Lane digesting;
+        synchronized (this) {
+            isClosed = true;
+            digesting = lane;
+        }
+        cancel();
+        if (digesting != null) {
+            digesting.close();
+        }
+    }
+
+    private synchronized void finish(CheckReply.Builder outcome) {
+        if (last.getIndex() == outcome.getIndex()) {
+            last = outcome.build();
+        }
+    }
+
+    /** Digests one state. It is also the stream into which the state is written. */
+    private final class Task extends OutputStream implements Runnable {
+        private final long index;
+        private final boolean hasStream;
+        private final MessageDigest digest = sha256();
+        private Views.@Nullable Shared view;
+        private ReplicatedState.@Nullable Snapshot snapshot;
+        private @Nullable Exception failure;
+
+        Task(long index, boolean hasStream) {
+            this.index = index;
+            this.hasStream = hasStream;
+        }
+
+        @Override
+        public void run() {
+            CheckReply.Builder outcome = CheckReply.newBuilder().setIndex(index);
+            try {
+                digest(outcome);
+            } catch (Throwable t) {
+                outcome.setProblem(wanted == index ? ForeignText.line(t.toString()) : "it was interrupted");
+                if (wanted == index && t instanceof IOError) {
+                    events.fault(t);
+                } else if (wanted == index) {
+                    LOG.warn("{}: the check of the state at {} failed", context.name(), index, t);
+                }
+                finish(outcome);
+            } finally {
+                release();
+            }
+        }
+
+        private void digest(CheckReply.Builder outcome) throws Exception {
+            if (failure != null) {
+                throw failure;
+            }
+            OutputStream out = new BufferedOutputStream(this);
+            boolean isCanonical = view != null && view.call(state -> state.writeTo(out));
+            if (!isCanonical && snapshot == null) {
+                finish(outcome.setProblem(
+                        hasStream ? "it was writing a snapshot; try again" : "its state machine has no StateView.writeTo"));
+                return;
+            } else if (!isCanonical && snapshot != null) {
+                snapshot.writeTo(out);
+            }
+            out.flush();
+            byte[] value = digest.digest();
+            finish(outcome.setDigest(HexFormat.of().formatHex(value, 0, SHOWN_BYTES)));
+            events.digested(index, ByteBuffer.wrap(value).getInt(), isCanonical);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (wanted != index) {
+                throw new IOException("the check is cancelled");
+            }
+            digest.update(bytes, offset, length);
+        }
+
+        private void release() {
+            try {
+                if (snapshot != null) {
+                    snapshot.release();
+                }
+            } catch (Exception e) {
+                LOG.warn("{}: a snapshot's release() threw", context.name(), e);
+            } finally {
+                if (snapshot != null) {
+                    holdsSnapshot = false;
+                    events.released();
+                }
+                if (view != null) {
+                    view.release();
+                }
+            }
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.StateView;
+import io.consenso.ViewableState;
+import io.consenso.spi.Surroundings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the users of the views of a state, and releases each view after its last one. Readers at the same position share
+ * a view. Apply lane only, unless a method says otherwise.
+ */
+final class Views {
+    private static final Logger LOG = LoggerFactory.getLogger(Views.class);
+
+    private final String name;
+    private final ViewableState state;
+    private final Surroundings surroundings = Surroundings.capture();
+    private @Nullable Shared current;
+
+    // Guarded by this.
+    private int open;
+    private final List<Runnable> afterLast = new ArrayList<>();
+
+    /** A view with its users. */
+    final class Shared {
+        private final StateView view;
+        private final AtomicInteger users = new AtomicInteger(1);
+
+        private Shared(StateView view) {
+            this.view = view;
+        }
+
+        /** Runs application code on the view. Any thread that is a user. */
+        <T, E extends Exception> T call(Use<T, E> use) throws E {
+            return surroundings.call(() -> use.apply(view));
+        }
+
+        /** Ends one use. Any thread. */
+        void release() {
+            if (users.decrementAndGet() == 0) {
+                try {
+                    surroundings.run(view::release);
+                } catch (Exception e) {
+                    LOG.warn("{}: a view's release() threw", name, e);
+                } finally {
+                    closed().forEach(Runnable::run);
+                }
+            }
+        }
+    }
+
+    /** Code that reads a view. */
+    interface Use<T, E extends Exception> {
+        T apply(StateView view) throws E;
+    }
+
+    Views(String name, ViewableState state) {
+        this.name = name;
+        this.state = state;
+    }
+
+    /** Returns a view of the current state, which is at this index. The caller must release it. */
+    Shared acquire(long index) {
+        if (current == null) {
+            current = new Shared(Objects.requireNonNull(state.view(index), "the view is null"));
+            synchronized (this) {
+                open++;
+            }
+        }
+        current.users.incrementAndGet();
+        return current;
+    }
+
+    /** Gives later readers a new view. Call it before the state changes. */
+    void outdate() {
+        Shared outdated = current;
+        if (outdated != null) {
+            current = null;
+            outdated.release();
+        }
+    }
+
+    /** Runs the task when no view is open: now, or on the thread that releases the last one. Acquire none until then. */
+    void afterLast(Runnable task) {
+        outdate();
+        synchronized (this) {
+            if (open > 0) {
+                afterLast.add(task);
+                return;
+            }
+        }
+        task.run();
+    }
+
+    private synchronized List<Runnable> closed() {
+        if (--open > 0) {
+            return List.of();
+        }
+        List<Runnable> tasks = List.copyOf(afterLast);
+        afterLast.clear();
+        return tasks;
+    }
+}

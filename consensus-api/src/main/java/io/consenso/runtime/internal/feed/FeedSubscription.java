@@ -1,0 +1,191 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a feed page by page, and passes the events to a subscriber as far as it has requested them. The subscriber runs on
+ * a lane of its own, which ends with the subscription.
+ */
+final class FeedSubscription implements Flow.Subscription {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedSubscription.class);
+    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final String name;
+    private final Host.Lane lane;
+    private final Subscriptions.Source source;
+    private final Consumer<FeedSubscription> onEnd;
+    private final Surroundings surroundings = Surroundings.capture();
+    private final AtomicLong demand = new AtomicLong();
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private volatile boolean isCancelled;
+    private volatile @Nullable Throwable failure;
+
+    // Lane only.
+    private Flow.@Nullable Subscriber<? super FeedEvent<Bytes>> subscriber;
+    private boolean hasBegun;
+    private EventReader events = new EventReader(Bytes.EMPTY);
+    private EventPosition nextPage;
+    private @Nullable CompletableFuture<FeedPage> reading;
+    private boolean isPausing;
+    private boolean isFailing;
+
+    FeedSubscription(
+            String name,
+            Host.Lane lane,
+            Subscriptions.Source source,
+            EventPosition from,
+            Flow.Subscriber<? super FeedEvent<Bytes>> subscriber,
+            Consumer<FeedSubscription> onEnd) {
+        this.name = name;
+        this.lane = lane;
+        this.source = source;
+        nextPage = from;
+        this.subscriber = subscriber;
+        this.onEnd = onEnd;
+    }
+
+    Host.Lane lane() {
+        return lane;
+    }
+
+    @Override
+    public void request(long count) {
+        if (count <= 0) {
+            fail(new IllegalArgumentException("a subscriber must request a positive number (rule 3.9), not " + count));
+        } else {
+            demand.accumulateAndGet(count, (before, more) -> before + more < 0 ? Long.MAX_VALUE : before + more);
+            signal();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        isCancelled = true;
+        signal();
+    }
+
+    void fail(Throwable cause) {
+        failure = cause;
+        signal();
+    }
+
+    /** Lets the lane look at what has changed. Any thread. */
+    void signal() {
+        if (isSignalled.compareAndSet(false, true)) {
+            lane.defer(this::run);
+        }
+    }
+
+    private void run() {
+        isSignalled.set(false);
+        var target = subscriber;
+        if (target == null) {
+            return;
+        }
+        try {
+            if (!hasBegun) {
+                hasBegun = true;
+                surroundings.run(() -> target.onSubscribe(this));
+            }
+            while (!isCancelled && failure == null && step(target)) {}
+            Throwable cause = failure;
+            if (!isCancelled && cause != null) {
+                isCancelled = true;
+                surroundings.run(() -> target.onError(cause));
+            }
+        } catch (Throwable t) {
+            isCancelled = true;
+            LOG.warn("{}: a subscriber threw, which ends its subscription", name, t);
+        }
+        if (isCancelled) {
+            end();
+        }
+    }
+
+    /** Delivers an event or continues with the next page. Returns false if it must wait. */
+    private boolean step(Flow.Subscriber<? super FeedEvent<Bytes>> target) {
+        if (!events.hasNext()) {
+            return !isPausing && turnPage();
+        } else if (demand.get() == 0) {
+            return false;
+        }
+        FeedEvent<Bytes> event;
+        try {
+            events.next();
+            // A slice would keep its whole page in memory.
+            event = new FeedEvent<>(Bytes.wrap(events.value().toArray()), events.after().in(nextPage.history()));
+        } catch (IllegalArgumentException e) {
+            failure = e;
+            return false;
+        }
+        demand.decrementAndGet();
+        surroundings.run(() -> target.onNext(event));
+        return true;
+    }
+
+    private boolean turnPage() {
+        if (reading == null) {
+            reading = source.read(nextPage);
+            var unused = reading.whenComplete((page, thrown) -> signal());
+        }
+        CompletableFuture<FeedPage> read = reading;
+        if (!read.isDone()) {
+            return false;
+        }
+        reading = null;
+        try {
+            FeedPage page = read.join();
+            events = new EventReader(page.events());
+            nextPage = page.next();
+            isFailing = false;
+            return true;
+        } catch (CompletionException e) {
+            retryOrFail(Objects.requireNonNullElse(e.getCause(), e));
+            return false;
+        }
+    }
+
+    private void retryOrFail(Throwable cause) {
+        if (!(cause instanceof ConsensusException.NotLeader || cause instanceof ConsensusException.Overloaded)) {
+            failure = cause;
+            return;
+        }
+        if (!isFailing) {
+            LOG.warn("{}: a subscription waits at {}: {}", name, nextPage, cause.getMessage());
+        }
+        isFailing = true;
+        isPausing = true;
+        lane.after(RETRY_NANOS, () -> {
+            isPausing = false;
+            run();
+        });
+    }
+
+    private void end() {
+        subscriber = null;
+        events = new EventReader(Bytes.EMPTY);
+        if (reading != null) {
+            reading.cancel(false);
+        }
+        onEnd.accept(this);
+        lane.close();
+    }
+}

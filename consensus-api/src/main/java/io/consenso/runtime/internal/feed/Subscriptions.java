@@ -1,0 +1,99 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.runtime.internal.node.CloseWait;
+import io.consenso.spi.Host;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import org.jspecify.annotations.Nullable;
+
+/** The subscriptions of a replica or of a remote client. Thread-safe. */
+public final class Subscriptions {
+    /** Each may hold a page of events, and block a thread. */
+    static final int COUNT_MAX = 1_024;
+
+    private final String name;
+    private final Host host;
+    private final Source source;
+
+    // Guarded by this.
+    private final Set<FeedSubscription> open = new LinkedHashSet<>();
+    private @Nullable ConsensusException closed;
+
+    /** Supplies the pages of a feed. */
+    public interface Source {
+        /** Returns the page at a position. The request is repeated after {@code NotLeader} and {@code Overloaded}. */
+        CompletableFuture<FeedPage> read(EventPosition from);
+    }
+
+    public Subscriptions(String name, Host host, Source source) {
+        this.name = name;
+        this.host = host;
+        this.source = source;
+    }
+
+    public Flow.Publisher<FeedEvent<Bytes>> from(EventPosition position) {
+        Objects.requireNonNull(position);
+        return subscriber -> subscribe(position, Objects.requireNonNull(subscriber));
+    }
+
+    /** Returns a publisher that only fails. */
+    public static Flow.Publisher<FeedEvent<Bytes>> failing(Throwable cause) {
+        return subscriber -> {
+            subscriber.onSubscribe(new Flow.Subscription() {
+                @Override
+                public void request(long count) {}
+
+                @Override
+                public void cancel() {}
+            });
+            subscriber.onError(cause);
+        };
+    }
+
+    private void subscribe(EventPosition from, Flow.Subscriber<? super FeedEvent<Bytes>> subscriber) {
+        ConsensusException refusal;
+        synchronized (this) {
+            if (closed == null && open.size() < COUNT_MAX) {
+                FeedSubscription subscription =
+                        new FeedSubscription(name, host.lane(name + "-subscriber"), source, from, subscriber, this::ended);
+                open.add(subscription);
+                subscription.signal();
+                return;
+            }
+            refusal = closed != null ? closed : new ConsensusException.Overloaded(COUNT_MAX + " subscriptions are open");
+        }
+        failing(refusal).subscribe(subscriber);
+    }
+
+    private synchronized void ended(FeedSubscription subscription) {
+        open.remove(subscription);
+    }
+
+    /** Fails all subscriptions, now and later. */
+    public synchronized void stop(ConsensusException reason) {
+        if (closed == null) {
+            closed = reason;
+            List.copyOf(open).forEach(subscription -> subscription.fail(reason));
+        }
+    }
+
+    /** Does the same as {@link #stop}, and waits for the subscribers as long as time is left. */
+    public void close(ConsensusException reason, CloseWait wait) {
+        List<FeedSubscription> ending;
+        synchronized (this) {
+            ending = List.copyOf(open);
+            stop(reason);
+        }
+        ending.forEach(subscription -> wait.close(subscription.lane()));
+    }
+}

@@ -1,0 +1,49 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import io.consenso.Bytes;
+import io.consenso.EventPosition;
+import io.consenso.EventsLostException;
+import io.consenso.runtime.internal.feed.Place;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.FeedReply;
+import io.consenso.runtime.proto.FeedRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Answers the requests of remote subscribers. Each asks for one page at a time, so a replica keeps no state for it. */
+record RemoteFeed(ReplicaContext context, ServedReplica replica) {
+    private static final int PAGE_BYTES_MAX = 256 << 10;
+
+    /** A request of a client that is gone takes its place at most this long. */
+    private static final long WAIT_MILLIS_MAX = 5_000;
+
+    /** @param withValue returns a reply with these bytes, or throws if there is no room for them */
+    CompletableFuture<ClientReply.Builder> read(FeedRequest request, Function<Bytes, ClientReply.Builder> withValue) {
+        if (!request.hasFrom()) {
+            return replica.feedEnd().thenApply(end -> ClientReply.newBuilder().setFeed(reply(end)));
+        }
+        long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
+        long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        int bytesMax = Math.min(PAGE_BYTES_MAX, context.transport().frameBytesMax() / 2);
+        return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos).handle((page, failure) -> {
+            if (failure instanceof EventsLostException lost) {
+                return ClientReply.newBuilder().setFeed(reply(lost.oldest()).setLost(true));
+            } else if (failure != null) {
+                throw new CompletionException(failure);
+            } else if (page.events().isEmpty() && !replica.health().isReady()) {
+                // It may be cut off from the group. The client then looks for another replica.
+                return RemoteCalls.refusal(false);
+            }
+            return withValue.apply(page.events()).setFeed(reply(page.next()));
+        });
+    }
+
+    private static FeedReply.Builder reply(EventPosition next) {
+        return FeedReply.newBuilder().setNext(Place.encode(next));
+    }
+}
