@@ -8,7 +8,6 @@ import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
 import io.consenso.DiskStateMachine;
 import io.consenso.Schema;
-import io.consenso.StateView;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import java.io.IOError;
@@ -120,13 +119,13 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      * some members still run the earlier state machine. By default, writes all rows.
      */
     protected void writeSnapshot(TableView view, OutputStream out) throws IOException {
-        ((StateView) view).writeTo(out);
+        view.writeTo(out);
     }
 
     @Override
     public final Bytes apply(Command command) {
         lastIndex = command.index();
-        CommandTables tables = begin(true);
+        CommandTables tables = begin();
         try {
             Bytes reply = super.apply(command);
             batch().save();
@@ -154,12 +153,12 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     public final void sessionExpired(long session, long timeMillis) {
-        change(true, tables -> sessionExpired(session, timeMillis, tables));
+        change(tables -> sessionExpired(session, timeMillis, tables));
     }
 
     @Override
     public final void historyBegan(long timeMillis) {
-        change(false, tables -> historyBegan(timeMillis, tables));
+        change(tables -> historyBegan(timeMillis, tables));
     }
 
     @Override
@@ -167,7 +166,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         announcedVersion = raised;
         if (database != null && raised > version) {
             try {
-                change(false, tables -> versionRaised(raised, tables));
+                change(tables -> versionRaised(raised, tables));
             } finally {
                 storeVersion(raised);
             }
@@ -180,8 +179,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         batch().save();
     }
 
-    private void change(boolean hasEffects, Consumer<Tables> change) {
-        CommandTables tables = begin(hasEffects);
+    private void change(Consumer<Tables> change) {
+        CommandTables tables = begin();
         try {
             change.accept(tables);
             batch().save();
@@ -190,9 +189,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         }
     }
 
-    private CommandTables begin(boolean hasEffects) {
+    private CommandTables begin() {
         // Below that version, some members may run another state machine, which adds no writes to its digest.
-        boolean isDigested = hasEffects && version >= directoriesFrom();
+        boolean isDigested = version >= directoriesFrom();
         current = new CommandTables(database(), batch(), version, isDigested ? effects() : null);
         return current;
     }
@@ -210,11 +209,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     @Override
-    public final StateView view(long index) {
+    public final TableView view(long index) {
         return takeView(index);
     }
 
     private SnapshotView takeView(long index) {
+        if (current != null) {
+            throw new IllegalStateException("a command cannot run a query; read its tables instead");
+        }
         batch().write();
         return new SnapshotView(
                 database(), index, version, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));

@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.StateView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 import org.rocksdb.ReadOptions;
 
 /** A snapshot of RocksDB. Each read holds a lock, so that {@link #release} never frees what a native call uses. */
-final class SnapshotView implements TableView, StateView {
+final class SnapshotView implements TableView {
     private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
 
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import io.consenso.storage.rocksdb.RocksLibrary;
+import io.consenso.storage.rocksdb.NativeLibrary;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ final class StateDatabase {
 
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
             throws IOException {
-        RocksLibrary.require(directory);
+        NativeLibrary.require(directory);
         var options = new StateOptions(machine);
         try {
             return new StateDatabase(directory, tables, options);

@@ -11,7 +11,6 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
-import io.consenso.StateView;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOError;
@@ -82,6 +81,8 @@ class RocksStateMachineTest {
         assertThatThrownBy(() -> machine.run(
                         changes.andThen(tables -> tables.put(Table.of("c", Codec.UTF8, Codec.UTF8), "", ""))))
                 .hasMessageContaining("not passed to the constructor");
+        assertThatThrownBy(() -> machine.run(changes.andThen(tables -> machine.query(Bytes.EMPTY))))
+                .hasMessageContaining("cannot run a query");
         assertThat(machine.rows()).isEqualTo("pending=2 stored=1");
     }
 
@@ -104,8 +105,8 @@ class RocksStateMachineTest {
                 compare(tables, model, random);
             });
             if (random.nextInt(30) == 0) {
-                StateView view = machine.view(i);
-                compare((TableView) view, model, random);
+                TableView view = machine.view(i);
+                compare(view, model, random);
                 view.release();
             }
         }
@@ -172,17 +173,16 @@ class RocksStateMachineTest {
             escaped.set(tables);
             escapedScan.set(tables.scan(A.all()));
         });
-        StateView first = machine.view(7);
-        var view = (TableView) first;
+        TableView view = machine.view(7);
         machine.run(tables -> tables.put(A, "k", "2"));
-        StateView second = machine.view(8);
+        TableView second = machine.view(8);
         assertThat(view.index()).isEqualTo(7);
         assertThat(ScriptedMachine.rows(view)).isEqualTo("k=1");
         assertThat(view.get(A, "k")).contains("1");
         Stream<?> scan = view.scan(A.all());
-        Stream<?> unreleased = ((TableView) second).scan(A.all());
-        first.release();
-        first.release();
+        Stream<?> unreleased = second.scan(A.all());
+        view.release();
+        view.release();
 
         assertThatThrownBy(() -> escaped.get().put(A, "k", "3")).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(escapedScan.get()::toList).isInstanceOf(IllegalStateException.class);
