@@ -83,6 +83,7 @@
     <jmh.version>1.37</jmh.version>
     <micrometer.version>1.17.2</micrometer.version>
     <gson.version>2.15.0</gson.version>
+    <jackson.version>2.22.4</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <xz.version>1.12</xz.version>
     <!-- The last version that runs on JDK 17. -->
@@ -243,6 +244,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

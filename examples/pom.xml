@@ -12,7 +12,7 @@
   <artifactId>consensus-examples</artifactId>
 
   <name>Consenso :: Examples</name>
-  <description>Counter, key-value cluster, lock service and playground</description>
+  <description>Counter, key-value cluster, ledger, lock service and playground</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -59,6 +59,10 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -50,7 +50,8 @@ public final class LocalCluster<P extends LocalProcess> implements AutoCloseable
         return ports;
     }
 
-    private static boolean isFree(int port) {
+    /** Returns whether a server can listen on this port of the loopback interface now. */
+    public static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return probe.isBound();
         } catch (IOException e) {

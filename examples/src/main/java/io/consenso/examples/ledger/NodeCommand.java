@@ -1,0 +1,122 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.ledger;
+
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.SnapshotMeta;
+import io.consenso.examples.LocalProcess;
+import io.consenso.examples.Protocol;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
+import io.consenso.transport.netty.TlsOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.NullUnmarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs one node until the process is stopped. If its replica halts, the process ends, so that a supervisor notices. */
+@NullUnmarked // picocli fills the fields
+@Command(name = "node", description = "Runs one node.", mixinStandardHelpOptions = true, sortOptions = false)
+final class NodeCommand implements Callable<Integer>, ReplicaListener {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
+
+    @Option(names = "--id", required = true, description = "This node's name, one of those in --peers.")
+    private PeerId id;
+
+    @Option(names = "--peers", required = true, description = "All nodes: a=host:port,b=host:port,c=host:port.")
+    private String peers;
+
+    @Option(names = "--data", required = true, description = "Directory of the log, the snapshots and the accounts.")
+    private Path data;
+
+    @Option(names = "--listen", description = "Where to listen; its address in --peers unless given.")
+    private InetSocketAddress listen;
+
+    @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos, the same on all nodes.")
+    private String engine;
+
+    @Option(names = "--tls", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
+    private Path tls;
+
+    @Option(names = "--join", description = "Wait until a group adds this node. --peers names only this node.")
+    private boolean join;
+
+    @Option(names = "--snapshot-entries", description = "Take a snapshot after so many log entries.")
+    private long snapshotEntries = ReplicaOptions.defaults().snapshotEntries();
+
+    @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
+    private long trailingEntries = ReplicaOptions.defaults().trailingEntries();
+
+    private final CompletableFuture<Throwable> halt = new CompletableFuture<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        var factory = Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT);
+        ReplicaOptions options = options();
+        try (Node node = Node.start(NettyTransport.bind(network()), RocksStorage.at(data))) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "stop"));
+            LocalProcess.exitWithParent();
+            Replica.Builder replica = node.replica(LedgerCommand.GROUP)
+                    .engine(factory)
+                    .stateMachine(new Ledger())
+                    .options(options)
+                    .listener(this);
+            (join ? replica.join() : replica).start();
+            LOG.info("{}: started, with its data in {}", id, data);
+            throw new IOException("halted: " + halt.get().getMessage(), halt.get());
+        }
+    }
+
+    private static void close(Node node) {
+        try {
+            node.close();
+        } catch (IOException e) {
+            LOG.warn("closing the node failed", e);
+        }
+    }
+
+    private NettyOptions network() {
+        NettyOptions.Builder network = NettyOptions.builder(id, peers);
+        if (listen != null) {
+            network.listen(listen);
+        }
+        return (tls == null ? network : network.tls(TlsOptions.in(tls))).build();
+    }
+
+    private ReplicaOptions options() {
+        ReplicaOptions defaults = ReplicaOptions.defaults();
+        return defaults.toBuilder()
+                .servesClients(true)
+                .snapshotEvery(snapshotEntries, defaults.snapshotBytes(), defaults.snapshotInterval())
+                .trailingEntries(trailingEntries)
+                .build();
+    }
+
+    @Override
+    public void onRole(Role role, long epoch) {
+        LOG.info("{}: {} in epoch {}", id, role, epoch);
+    }
+
+    @Override
+    public void onSnapshot(SnapshotMeta snapshot, boolean installed) {
+        LOG.info("{}: snapshot {} at index {}", id, installed ? "installed" : "taken", snapshot.index());
+    }
+
+    @Override
+    public void onHalted(Throwable cause) {
+        halt.complete(cause);
+    }
+}
