@@ -51,6 +51,10 @@ class ConsensoSystem implements BenchSystem {
         return ReplicaOptions.defaults();
     }
 
+    StateMachine stateMachine(BenchGroup group) {
+        return new Counter(group.applied());
+    }
+
     @Override
     public void start(BenchGroup group) throws Exception {
         Map<PeerId, InetSocketAddress> peers = new LinkedHashMap<>();
@@ -68,7 +72,7 @@ class ConsensoSystem implements BenchSystem {
         replica = node.replica(GROUP)
                 .options(options())
                 .engine(Systems.protocolOf(group.system()).engine(Protocol.ELECTION_TIMEOUT))
-                .stateMachine(new Counter(group.applied()))
+                .stateMachine(stateMachine(group))
                 .start();
     }
 
@@ -100,7 +104,7 @@ class ConsensoSystem implements BenchSystem {
     }
 
     /** Submits the requests of one read together, on the threads of the transport. */
-    static final class Tuned extends ConsensoSystem {
+    static class Tuned extends ConsensoSystem {
         @Override
         public String settings() {
             return "defaults, with Replica.batch and NettyTransport.newServer";

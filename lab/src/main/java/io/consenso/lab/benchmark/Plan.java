@@ -20,7 +20,13 @@ final class Plan {
     /** Throws {@link IllegalArgumentException} if there is an unknown option. */
     Plan(List<String> arguments) {
         boolean brief = arguments.contains("short");
-        options.put("systems", String.join(",", Systems.names()));
+        options.put(
+                "systems",
+                String.join(
+                        ",",
+                        Systems.names().stream()
+                                .filter(name -> !Systems.isOnDisk(name))
+                                .toList()));
         options.put("rounds", brief ? "1" : "5");
         // Descending, because a compiler that is still at work disturbs the smallest load most.
         options.put("inflight", brief ? "1024,64,1" : "1024,256,64,16,1");

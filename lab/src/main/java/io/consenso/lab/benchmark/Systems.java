@@ -30,6 +30,9 @@ final class Systems {
         CLASSES.put("sofa-jraft", PEERS + "SofaJRaftSystem");
         CLASSES.put("microraft", PEERS + "MicroRaftSystem");
         CLASSES.put("ratis", PEERS + "RatisSystem");
+        CLASSES.put("consenso-raft-rocksdb", ConsensoRocksSystem.class.getName());
+        CLASSES.put("consenso-paxos-rocksdb", ConsensoRocksSystem.class.getName());
+        CLASSES.put("sofa-jraft-rocksdb", PEERS + "SofaJRaftRocksSystem");
         CLASSES.put("limit-disk", DiskLimit.class.getName());
         CLASSES.put("limit-echo", EchoLimit.class.getName());
     }
@@ -38,6 +41,11 @@ final class Systems {
 
     static List<String> names() {
         return List.copyOf(CLASSES.keySet());
+    }
+
+    /** Returns whether the state is in RocksDB. Such systems are compared only with each other, and without restarts. */
+    static boolean isOnDisk(String name) {
+        return withoutBuild(name).endsWith("-rocksdb");
     }
 
     /** Returns whether this is another library, whose classes are in {@code lab/peers}. */
