@@ -60,7 +60,7 @@ final class CoordinationClient implements MachineObserver {
     }
 
     void open() {
-        machine.attach(this);
+        machine.addObserver(this);
     }
 
     CoordinationMachine machine() {
@@ -267,7 +267,7 @@ final class CoordinationClient implements MachineObserver {
         execute(() -> {
             if (!isClosed) {
                 isClosed = true;
-                machine.detach(this);
+                machine.removeObserver(this);
                 monitor.forgetAll();
                 acquires.close();
                 CompletableFuture<Void> unused = releases.allDone().thenRun(this::end);

@@ -6,6 +6,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.EffectSource;
+import io.consenso.Effects;
 import io.consenso.StateMachine;
 import io.consenso.coordination.service.proto.ChangeCounter;
 import io.consenso.coordination.service.proto.ChangeEntry;
@@ -15,6 +17,7 @@ import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.Done;
 import io.consenso.coordination.service.proto.Enter;
 import io.consenso.coordination.service.proto.Expire;
+import io.consenso.coordination.service.proto.KeepAlive;
 import io.consenso.coordination.service.proto.Leave;
 import io.consenso.coordination.service.proto.LeaveReply;
 import io.consenso.coordination.service.proto.QueueQuery;
@@ -43,14 +46,18 @@ import java.util.function.LongSupplier;
  * replica. The machine does not measure time: log time follows the leaders' wall clocks, which may jump by hours.
  * Instead, another client proposes to expire a client whose commands it has not seen for longer than the lease, by its
  * monotonic clock. The machine ignores the proposal if the log contains a newer command of that client.
+ *
+ * <p><b>Remote clients</b> follow the change feed of the group. A state machine that wraps this one may forward {@link
+ * #feature}, either on all replicas or on none. If it does not, remote clients ask for each log entry.
  */
-public final class CoordinationMachine implements StateMachine {
+public final class CoordinationMachine implements StateMachine, EffectSource {
     private final Limits limits;
     private final Observers observers = new Observers();
     private WaitQueues queues;
     private CountersAndMaps values;
     private long sequence;
     private final RecentCommands recent = new RecentCommands();
+    private final CommandFeed feed = new CommandFeed();
 
     /** Creates an empty state. */
     public CoordinationMachine() {
@@ -68,11 +75,15 @@ public final class CoordinationMachine implements StateMachine {
     }
 
     @Override
+    public synchronized void attach(Effects effects) {
+        feed.attach(effects);
+    }
+
+    @Override
     public synchronized Bytes apply(Command command) {
-        recent.add(command);
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
-            apply(command, CoordinationCommand.parseFrom(command.payload().asByteBuffer()), reply);
+            apply(command, parse(command, reply), reply);
         } catch (InvalidProtocolBufferException e) {
             reply.setRefusal(Refusal.newBuilder()
                     .setReason(Refusal.Reason.MALFORMED)
@@ -83,17 +94,37 @@ public final class CoordinationMachine implements StateMachine {
         return Bytes.wrap(reply.build().toByteArray());
     }
 
+    private CoordinationCommand parse(Command command, CoordinationReply.Builder reply)
+            throws InvalidProtocolBufferException {
+        try {
+            return CoordinationCommand.parseFrom(command.payload().asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            publish(command, true, reply);
+            throw e;
+        }
+    }
+
+    /** Offers a command to the remote copies. Must precede each change, because the feed may reject the command. */
+    private void publish(Command command, boolean isRepeatable, CoordinationReply.Builder reply) {
+        feed.emit(command, isRepeatable && recent.lastIndex() != RecentCommands.UNKNOWN_INDEX, reply);
+        recent.add(command);
+        if (!isRepeatable) {
+            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+        }
+    }
+
     private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
             throws RefusedException, InvalidProtocolBufferException {
         if (Format1.isNeeded(parsed, command.session(), queues)) {
             // A remote copy could not repeat this command, because it does not know the session.
-            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+            publish(command, false, reply);
             execute(
                     Format1.translate(parsed, command.session(), queues, this::next),
                     command.index(),
                     this::next,
                     reply);
         } else {
+            publish(command, true, reply);
             queues.heard(parsed.getClient(), command.index());
             execute(parsed, command.index(), command::index, reply);
         }
@@ -102,7 +133,7 @@ public final class CoordinationMachine implements StateMachine {
     private void execute(CoordinationCommand parsed, long index, LongSupplier heardAt, CoordinationReply.Builder reply)
             throws RefusedException {
         switch (parsed.getCommandCase()) {
-            case KEEP_ALIVE -> reply.setDone(Done.getDefaultInstance());
+            case KEEP_ALIVE -> keepAlive(parsed.getKeepAlive(), reply);
             case ENTER -> enter(parsed.getEnter(), heardAt, reply);
             case LEAVE -> leave(parsed.getLeave(), reply);
             case EXPIRE -> expire(parsed.getExpire(), reply);
@@ -110,6 +141,13 @@ public final class CoordinationMachine implements StateMachine {
             case CHANGE_ENTRY -> change(parsed.getChangeEntry(), index, reply);
             case COMMAND_NOT_SET -> throw new RefusedException(Refusal.Reason.MALFORMED, "no command");
         }
+    }
+
+    private void keepAlive(KeepAlive keepAlive, CoordinationReply.Builder reply) {
+        if (keepAlive.getStartsFeed()) {
+            feed.start();
+        }
+        reply.setDone(Done.getDefaultInstance());
     }
 
     private void enter(Enter enter, LongSupplier heardAt, CoordinationReply.Builder reply) throws RefusedException {
@@ -159,6 +197,7 @@ public final class CoordinationMachine implements StateMachine {
     public synchronized void sessionExpired(long session, long timeMillis) {
         if (Format1.removeWaiting(session, queues)) {
             recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+            feed.emitGap();
         }
     }
 
@@ -184,7 +223,9 @@ public final class CoordinationMachine implements StateMachine {
                 reply.setEntry(values.entry(
                         parsed.getEntry().getMap(), parsed.getEntry().getKey()));
             case QUEUE -> reply.setQueue(queue(parsed.getQueue()));
-            case CHANGES -> reply.setChanges(recent.changes(parsed.getChanges(), this::snapshot));
+            case CHANGES ->
+                reply.setChanges(
+                        recent.changes(parsed.getChanges(), this::snapshot).setFeed(feed.state()));
             case QUERY_NOT_SET -> reply.setDone(Done.getDefaultInstance());
         }
         return Bytes.wrap(reply.build().toByteArray());
@@ -202,7 +243,12 @@ public final class CoordinationMachine implements StateMachine {
 
     @Override
     public synchronized Snapshot snapshot() {
-        return new MachineSnapshot(queues, values, sequence, recent.lastIndex());
+        StateEnd end = StateEnd.newBuilder()
+                .setSequence(sequence)
+                .setLastIndex(recent.lastIndex())
+                .setIsFeedStarted(feed.isStarted())
+                .build();
+        return new MachineSnapshot(queues, values, end);
     }
 
     @Override
@@ -212,6 +258,7 @@ public final class CoordinationMachine implements StateMachine {
         StateEnd end = MachineSnapshot.read(in, newQueues, newValues);
         sequence = end.getSequence();
         recent.restartAfter(end.getLastIndex());
+        feed.restore(end.getIsFeedStarted());
         queues = newQueues;
         values = newValues;
         observers.restored();
@@ -223,12 +270,12 @@ public final class CoordinationMachine implements StateMachine {
     }
 
     /** Adds an observer. Calls it at once for each client that holds or waits for something. */
-    synchronized void attach(MachineObserver observer) {
+    synchronized void addObserver(MachineObserver observer) {
         observers.all.add(observer);
         queues.forEachHolder(holder -> tell(holder, observer));
     }
 
-    synchronized void detach(MachineObserver observer) {
+    synchronized void removeObserver(MachineObserver observer) {
         observers.all.remove(observer);
     }
 

@@ -25,11 +25,8 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
     private final List<EntryState> entries = new ArrayList<>();
     private final StateEnd end;
 
-    MachineSnapshot(WaitQueues from, CountersAndMaps values, long sequence, long lastIndex) {
-        end = StateEnd.newBuilder()
-                .setSequence(sequence)
-                .setLastIndex(lastIndex)
-                .build();
+    MachineSnapshot(WaitQueues from, CountersAndMaps values, StateEnd end) {
+        this.end = end;
         from.holders.values().forEach(holder -> holders.add(toProto(holder)));
         from.queues.forEach((key, queue) -> queues.add(toProto(key, queue)));
         values.counters.forEach((name, value) -> counters.add(

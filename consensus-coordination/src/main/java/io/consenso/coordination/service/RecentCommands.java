@@ -14,7 +14,10 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Supplier;
 
-/** The last commands that a machine has applied, for {@link RemoteState}. Snapshots do not contain them. */
+/**
+ * The last commands that a machine has applied, for a {@link RemoteState} that asks for them because it cannot read the
+ * {@link CommandFeed}, or has a build without it. Snapshots do not contain them.
+ */
 final class RecentCommands {
     static final long UNKNOWN_INDEX = 0;
 

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.coordination.ApplicationCalls;
@@ -18,18 +20,26 @@ import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the state in a process that is not a member. One query at a time waits for the next log entry and returns
- * its commands. A command of this process completes when the copy contains it, as on a replica.
+ * A copy of the state in a process that is not a member. A query returns the state, and the copy then applies the
+ * commands in the change feed. A command of this process completes when the copy contains it, as on a replica.
+ *
+ * <p>After a gap in the feed, the same query returns the missing commands or the state. If the group has no feed, because
+ * it is below version 3 of the library or its machine is wrapped, that query is repeated for each log entry.
  */
 final class RemoteState {
+    /** How long a reply waits for an event before a query is sent instead. Unlike the feed, a query has a deadline. */
+    private static final long SILENCE_NANOS = Duration.ofMillis(500).toNanos();
+
     private final Client client;
     private final Host.Lane lane;
     private final CoordinationMachine machine = new CoordinationMachine();
@@ -41,8 +51,16 @@ final class RemoteState {
     private long knownIndex = -1;
     private boolean isStopped;
 
-    /** A reply that waits until the copy has reached this index. */
-    private record Held(long index, Bytes reply, CompletableFuture<Bytes> future) {}
+    /** The number of commands that the copy has of the entry after {@link #knownIndex}. */
+    private int knownCommands;
+
+    // Lane only.
+    private @Nullable FeedReader reader;
+    private long repeated;
+    private boolean isWatchingSilence;
+
+    /** A reply that waits until the copy has this log entry, or this number of its commands. */
+    private record Held(long index, int commands, Bytes reply, CompletableFuture<Bytes> future) {}
 
     RemoteState(Client client, Host host) {
         this.client = client;
@@ -74,15 +92,31 @@ final class RemoteState {
             return CompletableFuture.completedFuture(reply);
         }
         CompletableFuture<Bytes> future = new CompletableFuture<>();
-        held.add(new Held(client.index(), reply, future));
+        held.add(held(reply, future));
         lane.execute(this::release);
         return future;
     }
 
-    /** Requests the next changes, and continues to do so until {@link #stop}. */
-    synchronized void poll() {
+    private Held held(Bytes reply, CompletableFuture<Bytes> future) {
+        CoordinationReply parsed;
+        try {
+            parsed = CoordinationReply.parseFrom(reply.asByteBuffer());
+        } catch (InvalidProtocolBufferException e) {
+            parsed = CoordinationReply.getDefaultInstance();
+        }
+        return parsed.getEmitted() > 0
+                ? new Held(parsed.getIndex(), parsed.getEmitted(), reply, future)
+                : new Held(client.index(), Integer.MAX_VALUE, reply, future);
+    }
+
+    /** Requests the next changes, and follows the group until {@link #stop}. */
+    void poll() {
+        poll(0);
+    }
+
+    private synchronized void poll(long indexMin) {
         long answered = client.index();
-        long wanted = Math.max(knownIndex + 1, answered);
+        long wanted = Math.max(Math.max(knownIndex + 1, indexMin), answered);
         ChangesQuery.Builder changes = ChangesQuery.newBuilder();
         if (knownIndex >= 0) {
             changes.setAfter(knownIndex);
@@ -103,33 +137,89 @@ final class RemoteState {
         try {
             Changes changes = CoordinationReply.parseFrom(reply.asByteBuffer()).getChanges();
             if (changes.getIsIndexUnknown()) {
-                establishIndex();
+                sendKeepAlive(false);
                 return;
             }
             if (changes.hasSnapshot()) {
                 machine.restore(changes.getSnapshot().newInput());
             }
-            for (LoggedCommand command : changes.getCommandsList()) {
-                reached(command.getIndex() - 1);
-                machine.apply(new Command(
-                        command.getIndex(),
-                        0,
-                        0,
-                        0,
-                        Bytes.wrap(command.getPayload().toByteArray())));
-            }
-            reached(Math.max(wanted, changes.getLastIndex()));
-            poll();
+            changes.getCommandsList().stream().skip(knownCommands()).forEachOrdered(this::repeat);
+            long index = Math.max(wanted, changes.getLastIndex());
+            reached(index);
+            continueAfter(index, changes.getFeed());
         } catch (IOException e) {
             failed(new IllegalStateException("the group's state machine is not a CoordinationMachine", e), wanted);
         }
     }
 
-    /** Submits a command without an effect, which tells the machines of the replicas their index, and asks again. */
-    private void establishIndex() {
+    private void continueAfter(long index, Changes.Feed feed) {
+        if (feed == Changes.Feed.STARTED) {
+            reader = new FeedReader(lane, this::repeat, this::leaveFeed);
+            client.events(EventPosition.after(index)).subscribe(reader);
+            watchSilence();
+        } else if (feed == Changes.Feed.NOT_STARTED && canAllMembersEmit()) {
+            sendKeepAlive(true);
+        } else {
+            poll();
+        }
+    }
+
+    /** A group has an id from version 3 of the library on. Below it, a member might not start the feed, and would differ. */
+    private boolean canAllMembersEmit() {
+        return client.identity().filter(identity -> identity.groupId() != 0).isPresent();
+    }
+
+    private void leaveFeed(long indexMin) {
+        cancelFeed();
+        poll(indexMin);
+    }
+
+    private void cancelFeed() {
+        if (reader != null) {
+            reader.cancel();
+            reader = null;
+        }
+    }
+
+    private void watchSilence() {
+        if (reader == null || isWatchingSilence || !isHolding()) {
+            return;
+        }
+        isWatchingSilence = true;
+        long before = repeated;
+        lane.after(SILENCE_NANOS, () -> {
+            isWatchingSilence = false;
+            if (reader != null && repeated == before && isHolding()) {
+                leaveFeed(0);
+            }
+            watchSilence();
+        });
+    }
+
+    private synchronized boolean isHolding() {
+        return !held.isEmpty();
+    }
+
+    private synchronized int knownCommands() {
+        return knownCommands;
+    }
+
+    private void repeat(LoggedCommand command) {
+        reached(command.getIndex() - 1);
+        machine.apply(new Command(
+                command.getIndex(), 0, 0, 0, Bytes.wrap(command.getPayload().toByteArray())));
+        repeated++;
+        synchronized (this) {
+            knownCommands++;
+        }
+        release();
+    }
+
+    /** Submits a command that tells the machines of the replicas their index and may start the feed, and asks again. */
+    private void sendKeepAlive(boolean startsFeed) {
         long answered = client.index();
         CoordinationCommand nothing = CoordinationCommand.newBuilder()
-                .setKeepAlive(KeepAlive.getDefaultInstance())
+                .setKeepAlive(KeepAlive.newBuilder().setStartsFeed(startsFeed))
                 .build();
         var unused = client.propose(Bytes.wrap(nothing.toByteArray()))
                 .whenComplete((reply, failure) -> lane.execute(() -> {
@@ -143,18 +233,26 @@ final class RemoteState {
 
     private void reached(long index) {
         synchronized (this) {
-            knownIndex = index;
+            if (index != knownIndex) {
+                knownIndex = index;
+                knownCommands = 0;
+            }
         }
         release();
     }
 
     private void release() {
-        for (Held next : take(first -> isStopped || first.index() <= knownIndex)) {
+        for (Held next : take(first -> isStopped || isContained(first))) {
             ApplicationCalls.complete(next.future(), next.reply());
         }
         if (fault.isDone()) {
             abandon(Long.MAX_VALUE);
         }
+        watchSilence();
+    }
+
+    private synchronized boolean isContained(Held reply) {
+        return reply.index() <= knownIndex || (reply.index() == knownIndex + 1 && reply.commands() <= knownCommands);
     }
 
     /** A query also fails if the group is idle until its deadline. Replies that have waited as long fail. */
@@ -190,6 +288,7 @@ final class RemoteState {
     synchronized void stop() {
         isStopped = true;
         lane.execute(() -> {
+            cancelFeed();
             release();
             lane.close();
         });

@@ -31,7 +31,7 @@ class CoordinationMachineTest {
 
     @BeforeEach
     void lookOn() {
-        machine.attach(new Teller());
+        machine.addObserver(new Teller());
     }
 
     private final class Teller implements MachineObserver {

@@ -111,6 +111,12 @@ class CoordinationMutantTest {
                     "waiting.values().iterator().next()",
                     "waiting.values().stream().reduce((one, other) -> other).orElseThrow()"),
             mutant(
+                    "snapshot-forgets-the-feed",
+                    "A replica that restored a snapshot emits the same events as the others.",
+                    "CommandFeed",
+                    "isStarted = wasStarted;",
+                    "isStarted = false;"),
+            mutant(
                     "reads-served-by-any-replica",
                     "A read sees every write that was completed before the call.",
                     "GroupAccess",
