@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.micrometer;
 
+import io.consenso.Divergence;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
@@ -30,12 +31,14 @@ import java.util.function.ToLongFunction;
  */
 public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     private final Replica replica;
+    private final PeerId node;
     private final Tags tags;
     private final List<Runnable> removals = new CopyOnWriteArrayList<>();
 
     /** Creates meters with the tags {@code group} and {@code node}. */
     public ReplicaMetrics(Replica replica, String group, PeerId node) {
         this.replica = replica;
+        this.node = node;
         tags = Tags.of("group", group, "node", node.value());
     }
 
@@ -55,6 +58,17 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
                 "damaged",
                 "1 until the replica has replaced damaged data",
                 one -> one.damage().isPresent());
+        meters.number(
+                "divergences",
+                "The replicas that are known to differ",
+                one -> one.divergences().stream()
+                        .map(Divergence::replica)
+                        .distinct()
+                        .count());
+        meters.number(
+                "diverged.index",
+                "The entry at which this replica differs from the majority, or 0",
+                this::divergedIndex);
         meters.gauge("epoch", "Changes with each election", Status::epoch);
         meters.gauge(
                 "voters",
@@ -69,6 +83,14 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         meters.counter("dropped.frames", "Frames that were invalid or found no room", Status::framesDropped);
         meters.timer("fsync", "Synced writes of the node", Status::fsync);
         meters.timer("apply", "Log entries in the state machine", Status::apply);
+    }
+
+    private long divergedIndex(Replica one) {
+        return one.divergences().stream()
+                .filter(found -> found.isOutvoted() && found.replica().equals(node))
+                .mapToLong(Divergence::index)
+                .min()
+                .orElse(0);
     }
 
     /** Removes the meters. Call it before you bind a new replica with the same tags. */

@@ -5,6 +5,7 @@ package io.consenso.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.machine.RegisterMachine;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaMetricsTest {
     private final Simulation simulation = new Simulation(1);
-    private final SimulatedCluster<?> cluster = SimulatedCluster.of(simulation, Raft.engine(), 3, RegisterMachine::new)
+    private final SimulatedCluster<RegisterMachine> cluster = SimulatedCluster.of(
+                    simulation, Raft.engine(), 3, RegisterMachine::new)
             .start();
     private final PeerId leader = cluster.awaitLeader(Duration.ofSeconds(10));
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -78,6 +80,19 @@ class ReplicaMetricsTest {
 
         simulation.run(Duration.ofSeconds(1));
         assertThat(values("damaged")).containsExactly(0.0);
+    }
+
+    @Test
+    void aReplicaWithOtherResultsShowsTheFirstSuchEntry() {
+        cluster.await(cluster.propose(leader, Bytes.ofLong(1)), Duration.ofSeconds(5));
+        simulation.run(Duration.ofSeconds(3));
+        assertThat(values("divergences", "diverged.index")).containsExactly(0.0, 0.0);
+
+        cluster.machine(leader).apply(new Command(1, 0, 0, 0, RegisterMachine.add("sum", 1)));
+        cluster.await(cluster.propose(leader, RegisterMachine.add("sum", 1)), Duration.ofSeconds(5));
+        long entry = cluster.status(leader).appliedIndex();
+        simulation.run(Duration.ofSeconds(3));
+        assertThat(values("divergences", "diverged.index", "live")).containsExactly(1.0, (double) entry, 1.0);
     }
 
     @Test
