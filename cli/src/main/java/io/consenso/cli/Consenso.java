@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             StatusCommand.class,
             StatusCommand.Watch.class,
+            CheckCommand.class,
             GroupCommand.Members.class,
             GroupCommand.Identity.class,
             GroupCommand.Add.class,
@@ -43,7 +44,8 @@ import picocli.CommandLine.Command;
             "1:failed or refused; status: no leader",
             "2:wrong options",
             "3:the change may still take effect",
-            "4:status: there is a leader, but a member is not ready"
+            "4:status: there is a leader, but a member is not ready; check: a member was not checked",
+            "5:check: a member differs"
         },
         footer =
                 "%nThe variables CONSENSO_AT, CONSENSO_GROUP, CONSENSO_CLUSTER, CONSENSO_TLS and%nCONSENSO_TIMEOUT replace the options with these names.")
@@ -52,6 +54,7 @@ public final class Consenso {
     static final int USAGE = 2;
     static final int UNKNOWN = 3;
     static final int DEGRADED = 4;
+    static final int DIFFERENT = 5;
 
     private static final int MESSAGE_LENGTH_MAX = 4_000;
 

@@ -22,7 +22,7 @@ class StatusCommand extends GroupCommand {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     private static final String READY = "ready";
 
-    /** The numbers are null if the member does not answer. */
+    /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
     record Row(
             String id,
             String role,
@@ -30,8 +30,9 @@ class StatusCommand extends GroupCommand {
             @Nullable Long committed,
             @Nullable Long applied,
             @Nullable Long snapshot,
-            String health) {
-        static Row of(MemberStatus status) {
+            String health,
+            List<Divergences.Report> divergences) {
+        static Row of(MemberStatus status, List<Divergences.Report> divergences) {
             return new Row(
                     status.id().value(),
                     status.role().name().toLowerCase(Locale.ROOT),
@@ -39,11 +40,12 @@ class StatusCommand extends GroupCommand {
                     status.commitIndex(),
                     status.appliedIndex(),
                     status.snapshotIndex(),
-                    status.health().problem().orElse(READY));
+                    status.health().problem().orElse(READY),
+                    divergences);
         }
 
         static Row silent(PeerId id) {
-            return new Row(id.value(), "unknown", null, null, null, null, "no answer");
+            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of());
         }
 
         List<String> cells() {
@@ -65,15 +67,21 @@ class StatusCommand extends GroupCommand {
 
     static List<Row> ask(Admin admin) {
         List<CompletableFuture<Row>> asked = admin.status().join().membership().members().keySet().stream()
-                .map(id -> admin.status(id, ANSWER_TIMEOUT).thenApply(Row::of).exceptionally(failure -> Row.silent(id)))
+                .map(id -> admin.status(id, ANSWER_TIMEOUT)
+                        .thenCombine(Divergences.ask(admin, id), Row::of)
+                        .exceptionally(failure -> Row.silent(id)))
                 .toList();
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
     static List<String> text(List<Row> rows) {
         List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
-        return table(
+        List<String> table = table(
                 Stream.concat(Stream.of(head), rows.stream().map(Row::cells)).toList());
+        List<Divergences.Report> reports = Divergences.merge(
+                rows.stream().flatMap(row -> row.divergences().stream()).toList());
+        return Stream.concat(table.stream(), reports.stream().map(Divergences.Report::sentence))
+                .toList();
     }
 
     @Command(name = "watch", description = "Shows the status each second, until Ctrl-C.")
