@@ -15,6 +15,7 @@
  *                    failure may restore
  *   FAULTY_SEED      selects which unsynced changes survive a power failure
  *   FAULTY_POWER_AT  the power fails at this change (1, 2, ...); it also fails when <FAULTY_DIR>/POWER is removed
+ *   FAULTY_POWER_ARM a file; changes are counted only while it exists
  *   FAULTY_POWER_OFF a file; the power fails when it appears, even if the process is idle
  *   FAULTY_PAGES     1: the pages of a torn write may reach the disk in any order, so that zeros may precede data
  *   FAULTY_COPIED    1: the directory was just copied, so no name and no content in it is synced
@@ -351,6 +352,8 @@ static void *await_power_off(void *file) {
 
 /* Counts a change. The power may fail at it, when the change is made but not synced. */
 static void step(const char *call, const char *path) {
+    const char *arm = getenv("FAULTY_POWER_ARM");
+    if (arm != NULL && access(arm, F_OK) != 0) return;
     if (++calls == power_at) power_fails(call, path);
 }
 

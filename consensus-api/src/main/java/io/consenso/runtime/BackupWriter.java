@@ -5,6 +5,7 @@ package io.consenso.runtime;
 import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.Internal;
+import io.consenso.runtime.internal.snapshot.Checksums;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -14,11 +15,6 @@ import java.util.zip.CRC32C;
 /** Writes a backup from the chunks of a snapshot, and adds the name of the group. Not safe for concurrent use. */
 @Internal
 public final class BackupWriter {
-    /** The polynomial of CRC-32C. The highest bit is the coefficient of x^0. */
-    private static final int POLYNOMIAL = 0x82F63B78;
-
-    private static final int X_TO_THE_8 = 1 << 23;
-
     private final OutputStream out;
     private final String group;
     private final CRC32C received = new CRC32C();
@@ -59,30 +55,10 @@ public final class BackupWriter {
                 BackupLabel.encode(group, headerLength.newCodedInput().readRawVarint32()));
         long rest = snapshot.length() - headerLength.size();
         int change = label.crc32c() ^ Bytes.wrap(headerLength.toByteArray()).crc32c();
-        Backup header =
-                new Backup(snapshot.index(), label.length() + rest, snapshot.checksum() ^ shifted(change, rest));
+        Backup header = new Backup(
+                snapshot.index(), label.length() + rest, Checksums.joined(change, snapshot.checksum(), rest));
         header.writeTo(out);
         label.writeTo(out);
         return header;
-    }
-
-    /** Returns the difference of two checksums after the same number of equal bytes was added to both. */
-    private static int shifted(int difference, long bytes) {
-        int result = difference;
-        int power = X_TO_THE_8;
-        for (long left = bytes; left > 0; left >>= 1) {
-            result = (left & 1) == 0 ? result : product(result, power);
-            power = product(power, power);
-        }
-        return result;
-    }
-
-    private static int product(int a, int b) {
-        int sum = 0;
-        for (int bit = 0; bit < Integer.SIZE; bit++) {
-            int timesX = (sum >>> 1) ^ ((sum & 1) == 0 ? 0 : POLYNOMIAL);
-            sum = timesX ^ (((a >>> bit) & 1) == 0 ? 0 : b);
-        }
-        return sum;
     }
 }

@@ -181,6 +181,10 @@ public final class SurvivingReplica {
     private Stored read() throws IOException {
         try {
             new StoredGroup(node.resources().storage(), group).verify();
+            Optional<String> inFiles = StoredFiles.damage(node.resources().storage(), group);
+            if (inFiles.isPresent()) {
+                throw new IOException(inFiles.get());
+            }
             return readLog();
         } catch (IOException | UncheckedIOException e) {
             throw new IOException("cannot read the data of " + node.self() + ": " + e.getMessage(), e);

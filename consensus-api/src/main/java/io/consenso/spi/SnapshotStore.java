@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Stores the snapshots of one group. A snapshot becomes visible only when it is complete and durable (temporary file,
  * fsync, rename, fsync of the directory). A new snapshot replaces older ones. Reading a damaged snapshot throws an
- * exception.
+ * exception. Of a {@link io.consenso.DiskState}, it gets only the list of files; see {@link Storage#stateDirectory}.
  *
  * <p>All methods are thread-safe. At most one {@code create} and one {@code fetch} are open at a time, and they do not
  * commit concurrently.

@@ -59,7 +59,10 @@ public final class GroupRemoval {
             throws IOException {
         List<Path> parts = new ArrayList<>();
         try (ReadOnlyStorage storage = ReadOnlyStorage.open(directory)) {
-            groups.forEach(group -> parts.add(storage.snapshotsOf(group)));
+            for (String group : groups) {
+                parts.add(storage.snapshotsOf(group));
+                parts.add(StateVolume.filesIn(storage.snapshotsOf(group)));
+            }
             parts.add(DatabaseRebuild.locate(directory.resolve("log/rocksdb")));
             for (String name : List.of("log/journal", "MARK", "STORAGE")) {
                 parts.add(directory.resolve(name));
@@ -110,7 +113,9 @@ public final class GroupRemoval {
 
     /** Tables and snapshots never change, so a second name keeps them without using space. */
     private static boolean link(Path file, Path target) throws IOException {
-        if (!file.toString().endsWith(".sst") && !file.toString().endsWith(".snapshot")) {
+        if (!file.toString().endsWith(".sst")
+                && !file.toString().endsWith(".snapshot")
+                && !StateVolume.isStored(file)) {
             return false;
         }
         try {

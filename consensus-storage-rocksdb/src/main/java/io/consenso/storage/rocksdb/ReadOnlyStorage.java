@@ -5,6 +5,7 @@ package io.consenso.storage.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import io.consenso.PeerId;
+import io.consenso.runtime.StoredFiles;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
@@ -149,10 +150,11 @@ public final class ReadOnlyStorage implements Storage {
         return damage(group);
     }
 
-    private static void readSnapshot(Group group) throws IOException {
+    private void readSnapshot(Group group) throws IOException {
         Optional<SnapshotStore.Stored> snapshot = group.snapshots().latest();
-        if (snapshot.isPresent()) {
-            group.snapshots().open(snapshot.get()).close();
+        Optional<String> inFiles = StoredFiles.damage(this, group.log().group());
+        if (inFiles.isPresent()) {
+            throw new DamagedRecordException(inFiles.get());
         }
         long floor = group.log().floor().index();
         if (floor > snapshot.map(stored -> stored.meta().index()).orElse(0L)) {

@@ -15,6 +15,17 @@ record StateVolume(SpaceBudget budget, Duration checkInterval) implements StateD
         return snapshotsOfGroup.resolve("state");
     }
 
+    /** Returns where the runtime keeps the files of the group's snapshot. They never change. */
+    static Path filesIn(Path snapshotsOfGroup) {
+        return directoryIn(snapshotsOfGroup).resolve("files");
+    }
+
+    /** Returns whether a file is in {@link #filesIn}. */
+    static boolean isStored(Path file) {
+        Path parent = file.getParent();
+        return parent != null && parent.endsWith(Path.of("state", "files"));
+    }
+
     @Override
     public void sync(Path path) throws IOException {
         if (Files.isDirectory(path)) {

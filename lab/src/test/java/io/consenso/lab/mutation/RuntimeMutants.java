@@ -376,8 +376,8 @@ final class RuntimeMutants {
                         "snapshot-reported-before-it-is-restored",
                         "The log is compacted only when the state machine has restored the snapshot.",
                         "ApplyLane",
-                        "restoreNow(store, snapshot); applier.answerFromRestored();",
-                        "if (appliedIndex == 0) { restoreNow(store, snapshot); } else { reach(snapshot.meta().index(), snapshot.meta().epoch()); } applier.answerFromRestored();"));
+                        "restoreNow(snapshot); applier.answerFromRestored();",
+                        "if (appliedIndex == 0) { restoreNow(snapshot); } else { reach(snapshot.meta().index(), snapshot.meta().epoch()); } applier.answerFromRestored();"));
     }
 
     private static List<Mutant> liveness() {

@@ -123,6 +123,7 @@ public final class ApplyLane {
             ReplicationStyle replication,
             LogTail tail,
             LocalRequests requests,
+            IntactSnapshots store,
             SnapshotTrigger trigger,
             Events events) {
         this.context = context;
@@ -143,7 +144,8 @@ public final class ApplyLane {
         this.trigger = trigger;
         alarm = new TimerAlarm(host, lane, events::wake);
         check = new StateCheck(context, machine, features.views(), new FromCheck());
-        capture = new StateCapture(context, lane, machine, applier, trigger, events, this::applied, this::mayCapture);
+        capture = new StateCapture(
+                context, lane, machine, store, applier, trigger, events, this::applied, this::mayCapture);
     }
 
     private boolean mayCapture() {
@@ -330,25 +332,28 @@ public final class ApplyLane {
      * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done},
      * or {@code lost} if the snapshot is damaged.
      */
-    public void restore(
-            SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
-        Runnable install = () -> install(store, snapshot, done, lost);
-        lane.execute(!hasViews() ? install : () -> {
-            isRestoreWaiting = true;
-            check.cancel();
-            features.afterLastView(() -> lane.execute(install));
-        });
+    public void restore(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+        Runnable install = () -> install(snapshot, done, lost);
+        lane.execute(
+                !hasViews()
+                        ? install
+                        : () -> {
+                            isRestoreWaiting = true;
+                            check.cancel();
+                            features.afterLastView(() -> lane.execute(install));
+                        });
     }
 
-    private void install(SnapshotStore store, SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+    private void install(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
         if (isEnding()) {
             return;
         }
         boolean hasWaited = isRestoreWaiting;
         isRestoreWaiting = false;
         try {
-            if (snapshot.meta().index() > appliedIndex) {
-                restoreNow(store, snapshot);
+            if (snapshot.meta().index() > appliedIndex
+                    || (snapshot.meta().index() == appliedIndex && capture.isStateDamaged())) {
+                restoreNow(snapshot);
                 applier.answerFromRestored();
                 armReplyExpiry();
                 alarm.set(applier.timerDueMillis());
@@ -369,8 +374,8 @@ public final class ApplyLane {
     }
 
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
-    public void restoreNow(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
-        capture.restore(store, snapshot);
+    public void restoreNow(SnapshotStore.Stored snapshot) throws IOException {
+        capture.restore(snapshot);
         reach(snapshot.meta().index(), snapshot.meta().epoch());
         digest.reached(appliedIndex, host.nanoTime());
         features.publish(appliedIndex);
@@ -384,6 +389,7 @@ public final class ApplyLane {
         lane.execute(() -> {
             stop();
             replyMemory.close();
+            features.afterLastView(capture::closeState);
             closed = true;
             runAfterClose();
         });

@@ -9,6 +9,9 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.snapshot.DirectoryHeader;
+import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.LiveDirectory;
 import io.consenso.runtime.internal.snapshot.SnapshotCodec;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.proto.SnapshotHeader;
@@ -38,6 +41,8 @@ public final class StateCapture {
     private final Callbacks callbacks;
     private final Host.Lane lane;
     private final ReplicatedState machine;
+    private final IntactSnapshots store;
+    private final Optional<LiveDirectory> live;
     private final Applier applier;
     private final SnapshotTrigger trigger;
     private final Events events;
@@ -78,6 +83,7 @@ public final class StateCapture {
             ReplicaContext context,
             Host.Lane lane,
             ReplicatedState machine,
+            IntactSnapshots store,
             Applier applier,
             SnapshotTrigger trigger,
             Events events,
@@ -88,6 +94,8 @@ public final class StateCapture {
         callbacks = context.callbacks();
         this.lane = lane;
         this.machine = machine;
+        this.store = store;
+        live = store.live();
         this.applier = applier;
         this.trigger = trigger;
         this.events = events;
@@ -171,7 +179,7 @@ public final class StateCapture {
         ReplicatedState.Snapshot state;
         try {
             header = applier.capture().toBuilder().setLogBytes(trigger.bytes()).build();
-            state = machine.snapshot();
+            state = live.isPresent() ? live.get().capture(applier.version(), machine) : machine.snapshot();
         } catch (Throwable t) {
             trigger.failed(host.nanoTime());
             LOG.warn("{}: capturing the state at {} failed; retrying later", context.name(), applied.index(), t);
@@ -184,25 +192,60 @@ public final class StateCapture {
     /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
     void finished(Optional<SnapshotStore.Stored> durable) {
         if (durable.isPresent()) {
-            trigger.finished(durable.get().length(), host.nanoTime());
+            trigger.finished(store.writtenBytes(durable.get()), host.nanoTime());
         } else {
             trigger.failed(host.nanoTime());
         }
         captureIfDue();
     }
 
-    void restore(SnapshotStore store, SnapshotStore.Stored snapshot) throws IOException {
+    void restore(SnapshotStore.Stored snapshot) throws IOException {
         try (InputStream in = new BufferedInputStream(store.open(snapshot), BUFFER_BYTES)) {
             SnapshotHeader header = SnapshotHeader.parseDelimitedFrom(in);
             if (header == null) {
                 throw new IOException("snapshot " + snapshot.meta().position() + " is empty");
             }
-            applier.restore(header, snapshot.meta().index());
-            SnapshotCodec.readState(
-                    header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
-            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
+            if (header.hasDirectory()) {
+                restoreDirectory(snapshot, DirectoryHeader.unmarked(header));
+            } else {
+                restoreStream(snapshot, header, in);
+            }
+            long index = snapshot.meta().index();
+            trigger.restored(index, header.getLogBytes(), store.writtenBytes(snapshot), host.nanoTime());
         }
         members = Optional.of(snapshot.meta().membership());
+    }
+
+    private void restoreStream(SnapshotStore.Stored snapshot, SnapshotHeader header, InputStream in)
+            throws IOException {
+        if (live.isPresent()) {
+            live.get().openEmpty();
+        }
+        applier.restore(header, snapshot.meta().index());
+        SnapshotCodec.readState(header, machine, in, count -> store.read(snapshot, snapshot.length() - count, count));
+    }
+
+    private void restoreDirectory(SnapshotStore.Stored snapshot, SnapshotHeader header) throws IOException {
+        long index = snapshot.meta().index();
+        LiveDirectory directory = live.orElseThrow(() -> new IllegalArgumentException(
+                "the snapshot at " + index + " is a directory, but the state machine is no DiskState"));
+        directory.restore(snapshot, () -> {
+            if (header.getVersion().getApplication() > applier.version().application()) {
+                // As with a stream, versionRaised() may use the state, and the snapshot replaces what it changes.
+                directory.ensureOpen();
+            }
+            applier.restore(header, index);
+        });
+    }
+
+    /** Returns whether the state is in files that are damaged, so that a snapshot must replace it. */
+    boolean isStateDamaged() {
+        return store.isStateDamaged();
+    }
+
+    /** Closes a state in files. Any thread, after the last task of the lane and the last view. */
+    void closeState() {
+        live.ifPresent(LiveDirectory::close);
     }
 
     void refuseAll() {

@@ -99,7 +99,7 @@ public final class Repair<M> extends IdleEngine<M> {
     /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
     public boolean coversNewDamage() {
         long applied = parts.apply().appliedIndex();
-        return applied < parts.damage().neededIndex() && parts.damage().isRepairable(applied, peers);
+        return parts.damage().needsPeer(applied) && parts.damage().isRepairable(applied, peers);
     }
 
     /** Returns whether an engine can start. */
@@ -166,11 +166,12 @@ public final class Repair<M> extends IdleEngine<M> {
 
     private Log.Batch advance() {
         LogPosition applied = parts.apply().applied();
-        long needed = parts.damage().neededIndex();
+        boolean needsPeer = parts.damage().needsPeer(applied.index());
+        long needed = parts.damage().neededOfPeer(applied.index());
         snapshot = parts.demand().covering(0);
         long stored = snapshot.map(SnapshotMeta::index).orElse(0L);
-        fetch = applied.index() < needed ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
-        if (applied.index() < needed) {
+        fetch = needsPeer ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
+        if (needsPeer) {
             seek(needed, applied.index());
         } else if (stored < applied.index()) {
             step = "takes a snapshot";

@@ -59,11 +59,12 @@ public final class StoredDamage {
     }
 
     private Optional<Storage.Damage> reported() {
-        return context.storage().damage(context.group());
+        return snapshots.damage();
     }
 
+    /** Returns whether the log is damaged, or the state that it was applied to. */
     public boolean isInLog() {
-        return lastEntry() > log.floor().index();
+        return lastEntry() > log.floor().index() || snapshots.isStateDamaged();
     }
 
     private long lastEntry() {
@@ -92,10 +93,22 @@ public final class StoredDamage {
         }
     }
 
+    /** Returns whether a state that contains this entry cannot replace what is lost, so a peer must send a snapshot. */
+    boolean needsPeer(long applied) {
+        return applied < neededIndex()
+                || snapshots.isStateDamaged()
+                || (applied > 0 && applied < snapshots.damagedDirectoryIndex());
+    }
+
+    /** Returns the last entry that the snapshot of a peer must contain. */
+    long neededOfPeer(long applied) {
+        return Math.max(Math.max(neededIndex(), applied), snapshots.damagedDirectoryIndex());
+    }
+
     /** Returns whether a state that contains this entry, or else one of the peers, can replace what is lost. */
     public boolean isRepairable(long applied, Peers peers) {
         return setup.engine().canRepair()
-                && (applied >= neededIndex() || !peers.withData().isEmpty());
+                && (!needsPeer(applied) || !peers.withData().isEmpty());
     }
 
     /**

@@ -25,7 +25,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts) {
                 : parts.loop
                         .engine()
                         .repair()
-                        .or(() -> context.storage().damage(context.group()).map(Storage.Damage::cause));
+                        .or(() -> parts.snapshots.store().damage().map(Storage.Damage::cause));
     }
 
     private Optional<String> problem() {

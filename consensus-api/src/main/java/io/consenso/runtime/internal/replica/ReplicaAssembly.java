@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
+import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.LogPosition;
 import io.consenso.Membership;
@@ -61,6 +62,7 @@ final class ReplicaAssembly {
     final Optional<Subscriptions> subscriptions;
 
     private final ReplicaContext context;
+    private final IntactSnapshots store;
     private final LoopLane lane;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Optional<ClientServer> clients = Optional.empty();
@@ -83,6 +85,7 @@ final class ReplicaAssembly {
                 context.name(),
                 setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
+        store = new IntactSnapshots(context, replication.state().feature(DiskState.class));
         LogTail tail = new LogTail(
                 stored,
                 options.cacheBytes(),
@@ -92,18 +95,18 @@ final class ReplicaAssembly {
         requests = new LocalRequests(context, new Gathering(context, lane));
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, context.self(), setup.founders(), context.host().nanoTime());
-        apply = new ApplyLane(context, replication, tail, requests, trigger, new FromApply());
+        apply = new ApplyLane(context, replication, tail, requests, store, trigger, new FromApply());
         subscriptions = apply.feed()
                 .map(feed -> new Subscriptions(
                         context.name(), context.host(), from -> feed.read(from, PAGE_BYTES, Long.MAX_VALUE)));
-        IntactSnapshots store = new IntactSnapshots(context.storage(), context.group());
         // Only a member can be repaired. For others, the store says what is wrong.
-        Optional<SnapshotStore.Stored> newest = state.isMember()
-                ? store.latest()
-                : context.storage().snapshots(context.group()).latest();
+        Optional<SnapshotStore.Stored> newest = state.isMember() ? store.latest() : store.latestOrThrow();
         checks.requireVoters(newest.map(snapshot -> snapshot.meta().membership()));
         try {
-            newest = restoreUnlessDamaged(store, newest);
+            newest = restoreUnlessDamaged(newest);
+            if (store.live().isPresent()) {
+                store.live().get().ensureOpen();
+            }
             if (newest.isPresent()) {
                 state.beginHistoryIfRestored(context, newest.get().meta().index());
             }
@@ -114,17 +117,17 @@ final class ReplicaAssembly {
                     new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots),
                     newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
-            // The restored sessions draw from the budget.
+            // The restored sessions draw from the budget, and a state in files is open.
             apply.close();
             throw t;
         }
     }
 
-    private Optional<SnapshotStore.Stored> restoreUnlessDamaged(
-            IntactSnapshots store, Optional<SnapshotStore.Stored> snapshot) throws IOException {
+    private Optional<SnapshotStore.Stored> restoreUnlessDamaged(Optional<SnapshotStore.Stored> snapshot)
+            throws IOException {
         try {
             if (snapshot.isPresent()) {
-                apply.restoreNow(store, snapshot.get());
+                apply.restoreNow(snapshot.get());
             }
             return snapshot;
         } catch (IntactSnapshots.DamagedException e) {
@@ -142,6 +145,7 @@ final class ReplicaAssembly {
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
         lane.wake();
         apply.start();
+        snapshots.start();
     }
 
     CompletableFuture<SnapshotMeta> checkpoint() {
@@ -187,9 +191,16 @@ final class ReplicaAssembly {
         }
 
         @Override
+        public void stateDamaged(String cause) {
+            // In this order, because a repair may end now. The loop begins one, or halts if no peer has the data.
+            if (loop.engine().repair().isEmpty() && store.isStateDamaged()) {
+                loop.engine().unreadable(new UncheckedIOException(new IOException(cause)));
+            }
+        }
+
+        @Override
         public void fetched(SnapshotStore.Stored snapshot) {
             apply.restore(
-                    snapshots.store(),
                     snapshot,
                     meta -> {
                         loop.engine().snapshotInstalled(meta);
@@ -257,6 +268,7 @@ final class ReplicaAssembly {
         @Override
         public void fault(Throwable cause) {
             loop.end().halt(cause);
+            store.halted();
         }
 
         @Override

@@ -119,6 +119,19 @@ public final class FetchWindow {
         return takeInOrder();
     }
 
+    /** Continues at a later offset, unless that part is already requested. Returns whether it does. */
+    boolean skipTo(long offset) {
+        if (offset <= position || offset < nextOffset) {
+            return false;
+        }
+        underWay.clear();
+        early.clear();
+        remainders.clear();
+        position = offset;
+        nextOffset = offset;
+        return true;
+    }
+
     private void adapt(long tookNanos) {
         fastestNanos = Math.min(fastestNanos, tookNanos);
         slowestNanos = Math.max(tookNanos, slowestNanos - slowestNanos / 8);

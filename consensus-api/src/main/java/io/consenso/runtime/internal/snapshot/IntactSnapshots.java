@@ -3,18 +3,24 @@
 package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.Bytes;
+import io.consenso.DiskState;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
-/** The snapshots of a group, without one that the storage knows to be damaged. Thread-safe. */
+/** The snapshots of a group, without one that is known to be damaged. Thread-safe. */
 public final class IntactSnapshots implements SnapshotStore {
     private final Storage storage;
     private final String group;
+    private final Optional<DirectoryStore> directories;
+    private final Optional<LiveDirectory> live;
     private final SnapshotStore store;
 
     /** The snapshot is damaged, and none of its content was returned. */
@@ -26,19 +32,104 @@ public final class IntactSnapshots implements SnapshotStore {
         }
     }
 
-    public IntactSnapshots(Storage storage, String group) {
-        this.storage = storage;
-        this.group = group;
-        store = storage.snapshots(group);
+    /**
+     * Opens the snapshots of a replica.
+     *
+     * @param state the replica's state if it is in files
+     * @throws IllegalArgumentException if the storage has no directory for that state
+     */
+    public IntactSnapshots(ReplicaContext context, Optional<DiskState> state) throws IOException {
+        storage = context.storage();
+        group = context.group();
+        directories = state.map(any -> new DirectoryStore(storage, group, stateFiles(context)));
+        live = state.map(files -> new LiveDirectory(context.name(), files, directories.orElseThrow()));
+        store = directories.isPresent() ? directories.get() : storage.snapshots(group);
+        if (directories.isPresent()) {
+            directories.get().load();
+        }
+    }
+
+    private static StateFiles stateFiles(ReplicaContext context) {
+        Storage storage = context.storage();
+        Path root = storage.stateDirectory(context.group())
+                .orElseThrow(() -> new IllegalArgumentException("the state of group '" + context.group()
+                        + "' is a DiskState, but " + storage.getClass().getName() + " has no stateDirectory()"));
+        return new StateFiles(root, storage.stateDisk(), context.host().random());
+    }
+
+    /** Returns what opens and closes the state, if that is in files. */
+    public Optional<LiveDirectory> live() {
+        return live;
+    }
+
+    Optional<DirectoryStore> directories() {
+        return directories;
     }
 
     boolean isDamaged() {
-        return storage.damage(group).filter(Storage.Damage::isInSnapshot).isPresent();
+        return storage.damage(group).filter(Storage.Damage::isInSnapshot).isPresent()
+                || directories.flatMap(known -> known.damage().inSnapshot()).isPresent();
+    }
+
+    /** Returns the known damage to the log, the snapshot or the state. */
+    public Optional<Storage.Damage> damage() {
+        return storage.damage(group)
+                .or(() -> directories
+                        .flatMap(known -> known.damage().cause())
+                        .map(cause -> new Storage.Damage(cause, true, 0)));
+    }
+
+    /** Returns whether the state shares a damaged file with a snapshot. */
+    public boolean isStateDamaged() {
+        return directories.flatMap(known -> known.damage().inState()).isPresent();
+    }
+
+    /** Returns the index of the newest snapshot if its files are damaged, else 0. No older one can replace it. */
+    public long damagedDirectoryIndex() {
+        return directories
+                .flatMap(DirectoryStore::current)
+                .filter(snapshot -> snapshot.damage().isPresent())
+                .map(snapshot -> snapshot.head().meta().index())
+                .orElse(0L);
+    }
+
+    /** Reports that the state has halted the replica. The next start then verifies all files. */
+    public void halted() {
+        directories.ifPresent(known -> known.damage().halted());
+    }
+
+    /** Returns about how many bytes a snapshot like this one writes. Linked files do not count. */
+    public long writtenBytes(Stored snapshot) {
+        return snapshot.length()
+                - directory(snapshot).stream()
+                        .flatMap(found -> found.list().files().stream())
+                        .filter(file -> file.kind() == ListedFile.Kind.IMMUTABLE)
+                        .mapToLong(ListedFile::length)
+                        .sum();
+    }
+
+    /** Returns the length of the header and the list of files of a directory; 0 for a stream. */
+    long headBytes(Stored snapshot) {
+        return directory(snapshot).map(found -> found.head().length()).orElse(0L);
+    }
+
+    private Optional<DirectorySnapshot> directory(Stored snapshot) {
+        return directories.flatMap(known -> known.find(snapshot));
+    }
+
+    /** Deletes the files of older snapshots in a later task of the lane that writes snapshots. */
+    void tidyLater(Host.Lane lane) {
+        directories.ifPresent(known -> lane.execute(known::tidy));
     }
 
     @Override
     public Optional<Stored> latest() {
         return isDamaged() ? Optional.empty() : latestEvenIfDamaged();
+    }
+
+    /** Returns the newest snapshot, damaged or not. Throws if its description is damaged. */
+    public Optional<Stored> latestOrThrow() {
+        return store.latest();
     }
 
     /** Returns the newest snapshot, unless even its description is damaged. */
@@ -73,5 +164,12 @@ public final class IntactSnapshots implements SnapshotStore {
     @Override
     public Writing fetch(Stored expected) throws IOException {
         return store.fetch(expected);
+    }
+
+    /** Fetches a stream, or a directory with this length of {@link #headBytes}. */
+    Writing fetch(Stored expected, long headBytes) throws IOException {
+        return headBytes != 0 && directories.isPresent()
+                ? directories.get().fetch(expected, headBytes)
+                : fetch(expected);
     }
 }

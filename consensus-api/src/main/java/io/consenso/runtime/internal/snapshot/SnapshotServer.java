@@ -13,7 +13,6 @@ import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Host;
-import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.SnapshotStore.Stored;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +40,7 @@ public final class SnapshotServer {
     private static final int CHUNKS_PER_SECOND_MIN = 32;
 
     private final String name;
-    private final SnapshotStore store;
+    private final IntactSnapshots store;
     private final Host host;
     private final Host.Lane lane;
     private final int chunkBytesMax;
@@ -62,7 +61,7 @@ public final class SnapshotServer {
      */
     SnapshotServer(
             String name,
-            SnapshotStore store,
+            IntactSnapshots store,
             Host host,
             Host.Lane lane,
             ReplicaOptions options,
@@ -154,7 +153,8 @@ public final class SnapshotServer {
                 data = store.read(stored.get(), request.getOffset(), bytes);
             }
             chunk.setGone(stored.isEmpty()).setOffset(request.getOffset());
-            stored.ifPresent(s -> chunk.setLength(s.length()).setChecksum(s.checksum()));
+            stored.ifPresent(
+                    s -> chunk.setLength(s.length()).setChecksum(s.checksum()).setHeadBytes(store.headBytes(s)));
         } catch (IOException e) {
             chunk.setGone(true);
             replace(from, e);

@@ -19,7 +19,6 @@ import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Host;
-import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
 import java.io.IOException;
@@ -44,7 +43,7 @@ public final class SnapshotTransfer {
 
     private final String name;
     private final MemberKind kind;
-    private final SnapshotStore store;
+    private final IntactSnapshots store;
     private final Host host;
     private final Host.Lane lane;
     private final Host.Lane holdLane;
@@ -80,7 +79,7 @@ public final class SnapshotTransfer {
     SnapshotTransfer(
             String name,
             MemberKind kind,
-            SnapshotStore store,
+            IntactSnapshots store,
             Host host,
             Host.Lane lane,
             Host.Lane holdLane,
@@ -165,6 +164,10 @@ public final class SnapshotTransfer {
     private void begin(Optional<Fetch> fetch) {
         if (isRestoring && fetch.isPresent()) {
             return;
+        }
+        if (store.isDamaged()) {
+            // The same snapshot may be needed again.
+            finished = Optional.empty();
         }
         current = fetch;
         requests++;
@@ -253,13 +256,16 @@ public final class SnapshotTransfer {
         Stored offered = new Stored(meta, chunk.getLength(), chunk.getChecksum());
         if (writing == null || window == null || !expected.equals(Optional.of(offered))) {
             closeWriting();
-            writing = store.fetch(offered);
+            writing = store.fetch(offered, chunk.getHeadBytes());
             expected = Optional.of(offered);
             window = new FetchWindow(
                     offered.length(), writing.position(), chunkBytesMax, host.nanoTime() - openedAtNanos);
         }
         for (Bytes ready : window.arrived(chunk.getOffset(), data, host.nanoTime())) {
             ready.writeTo(writing.out());
+        }
+        if (writing instanceof DirectoryFetch directory && window.skipTo(directory.needed())) {
+            directory.skip();
         }
         if (writing.position() < offered.length()) {
             request();
@@ -283,6 +289,7 @@ public final class SnapshotTransfer {
         Optional<Stored> newer = store.latest().filter(own -> own.meta().index() >= meta.index());
         Stored stored = newer.isPresent() ? newer.get() : complete.commit();
         closeWriting();
+        store.tidyLater(lane);
         finished = Optional.of(meta);
         isRestoring = true;
         onFetched.accept(stored);

@@ -27,11 +27,11 @@ public final class SnapshotWriter {
     private static final int BUFFER_BYTES = 8 << 10;
 
     private final String name;
-    private final SnapshotStore store;
+    private final IntactSnapshots store;
     private final Host.Lane lane;
     private final Callbacks callbacks;
 
-    SnapshotWriter(String name, SnapshotStore store, Host.Lane lane, Callbacks callbacks) {
+    SnapshotWriter(String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks) {
         this.name = name;
         this.store = store;
         this.lane = lane;
@@ -69,6 +69,7 @@ public final class SnapshotWriter {
                 checkpoints.forEach(future -> callbacks.fail(future, t));
             } finally {
                 release(state);
+                store.tidyLater(lane);
                 onFinished.accept(durable);
             }
         });
@@ -76,6 +77,13 @@ public final class SnapshotWriter {
 
     private boolean writeNow(SnapshotMeta meta, SnapshotHeader header, ReplicatedState.Snapshot state)
             throws IOException {
+        if (state instanceof CapturedDirectory directory) {
+            boolean isNeeded = isNewest(meta);
+            if (isNeeded) {
+                directory.commit(meta, header);
+            }
+            return isNeeded;
+        }
         try (SnapshotStore.Writing writing = store.create(meta)) {
             OutputStream out = new BufferedOutputStream(writing.out(), BUFFER_BYTES);
             header.writeDelimitedTo(out);

@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
+import java.util.Optional;
 import java.util.concurrent.Future;
 
 /**
@@ -17,15 +18,23 @@ import java.util.concurrent.Future;
  * @param writer writes snapshots of this replica to the store
  * @param server sends snapshots to peers
  * @param transfer fetches snapshots from peers
+ * @param check looks after the files of a snapshot that is a directory
  */
 public record Snapshots(
-        IntactSnapshots store, SnapshotWriter writer, SnapshotServer server, SnapshotTransfer transfer) {
+        IntactSnapshots store,
+        SnapshotWriter writer,
+        SnapshotServer server,
+        SnapshotTransfer transfer,
+        Optional<FileCheck> check) {
     /** Connects the snapshots to the rest of the replica. */
     public interface Events {
         Progress progress();
 
         /** Takes a new snapshot to replace a damaged one. */
         Future<?> replace();
+
+        /** The state shares a damaged file, so the snapshot of a peer must replace it. */
+        void stateDamaged(String cause);
 
         /** A snapshot was fetched and can be restored. */
         void fetched(SnapshotStore.Stored snapshot);
@@ -64,7 +73,13 @@ public record Snapshots(
                         frames::sendToAnyStorage,
                         events::progress,
                         events::fetched,
-                        events::fetchFailed));
+                        events::fetchFailed),
+                store.directories().map(directories -> new FileCheck(directories, host, transferring, events)));
+    }
+
+    /** Starts the work in the background. */
+    public void start() {
+        check.ifPresent(FileCheck::start);
     }
 
     public void close() {

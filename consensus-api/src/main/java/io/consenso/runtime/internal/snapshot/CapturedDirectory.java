@@ -1,0 +1,129 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.DiskState;
+import io.consenso.ReplicatedState;
+import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.snapshot.ListedFile.Kind;
+import io.consenso.runtime.proto.SnapshotHeader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A directory that a state has captured. Created on the apply lane, and stored on the lane that writes snapshots. */
+final class CapturedDirectory implements ReplicatedState.Snapshot {
+    private final DirectoryStore store;
+    private final StateFiles files;
+    private final LiveLinks live;
+    private final Path directory;
+    private final TreeMap<String, Kind> kinds = new TreeMap<>();
+    private FileList list = new FileList(List.of());
+
+    CapturedDirectory(DirectoryStore store, LiveLinks live) {
+        this.store = store;
+        this.live = live;
+        files = store.files();
+        directory = files.newCapture();
+    }
+
+    /** Lets the state capture itself. Returns the files that it has linked although they may change; they are copied. */
+    List<String> capture(DiskState state) throws IOException {
+        state.capture(directory);
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException("capture() has not created the directory " + directory);
+        }
+        find(directory, "", state);
+        List<String> copied = new ArrayList<>();
+        for (Map.Entry<String, Kind> file : kinds.entrySet()) {
+            Path captured = directory.resolve(file.getKey());
+            Path original = live.directory().resolve(file.getKey());
+            if (file.getValue() == Kind.MUTABLE && StateFiles.isSameFile(captured, original)) {
+                Files.delete(captured);
+                Files.copy(original, captured);
+                copied.add(file.getKey());
+            }
+        }
+        return copied;
+    }
+
+    private void find(Path parent, String prefix, DiskState state) throws IOException {
+        for (Path path : StateFiles.children(parent)) {
+            String name = prefix + path.getFileName();
+            if (!ListedFile.isValid(name)) {
+                throw new IOException("the name of the captured file " + path + " must have at most "
+                        + ListedFile.NAME_BYTES_MAX + " printable ASCII characters, and no backslash");
+            }
+            int before = kinds.size();
+            if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                kinds.put(name, state.isImmutable(name) ? Kind.IMMUTABLE : Kind.MUTABLE);
+            } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                find(path, name + "/", state);
+            } else {
+                throw new IOException("the captured file " + path + " is a symbolic link or a special file");
+            }
+            if (kinds.size() == before) {
+                kinds.put(name, Kind.EMPTY_DIRECTORY);
+            }
+        }
+    }
+
+    /** Stores the files, and makes them the newest snapshot. */
+    void commit(SnapshotMeta meta, SnapshotHeader header) throws IOException {
+        Map<String, ListedFile> before = new HashMap<>();
+        store.current().ifPresent(last -> last.list().stored().forEach(file -> before.put(file.name(), file)));
+        List<ListedFile> listed = new ArrayList<>();
+        for (Map.Entry<String, Kind> file : kinds.entrySet()) {
+            listed.add(store(file.getKey(), file.getValue(), before.get(file.getKey())));
+        }
+        list = FileList.checked(listed);
+        store.commit(meta, list, out -> {
+            DirectoryHeader.marked(header).writeDelimitedTo(out);
+            writeTo(out);
+            live.requireIntact();
+        });
+        live.captured(list);
+    }
+
+    /** A name proves nothing, so a file keeps its id and checksum only if it is a link to the stored one. */
+    private ListedFile store(String name, Kind kind, @Nullable ListedFile before) throws IOException {
+        Path path = directory.resolve(name);
+        if (before != null && StateFiles.isSameFile(path, files.stored(before))) {
+            if (Files.size(path) != before.length()) {
+                store.damage().report(before, DamagedFileException.changed(before));
+                throw DamagedFileException.changed(before);
+            }
+            return new ListedFile(name, kind, before.id(), before.length(), before.checksum());
+        }
+        long length = kind == Kind.EMPTY_DIRECTORY ? 0 : Files.size(path);
+        if (length == 0) {
+            return new ListedFile(name, kind, 0, 0, 0);
+        }
+        FileReading reading = new FileReading(path);
+        reading.read(length, OutputStream.nullOutputStream());
+        files.disk().sync(path);
+        ListedFile file = new ListedFile(name, kind, files.newId(), length, reading.checksum());
+        Files.move(path, files.stored(file), StandardCopyOption.ATOMIC_MOVE);
+        return file;
+    }
+
+    /** Writes the list, which takes the place of the state after the header. */
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+        list.writeTo(out);
+    }
+
+    @Override
+    public void release() {
+        StateFiles.deleteQuietly(directory);
+    }
+}

@@ -1,0 +1,166 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.snapshot;
+
+import io.consenso.spi.Host;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ref.WeakReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the files of the newest snapshot, in short steps on one lane. Reads them to find damage, for a hundredth of
+ * the time. Asks for a new snapshot if they are damaged, or if they keep much space that the state has given up.
+ */
+public final class FileCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(FileCheck.class);
+    private static final long STEP_BYTES = 1 << 20;
+    private static final int PAUSE_PER_READ = 99;
+    private static final long PAUSE_NANOS_MIN = Duration.ofMillis(10).toNanos();
+    private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long LOOK_NANOS_MAX = Duration.ofMinutes(10).toNanos();
+    private static final long UNUSED_BYTES_MIN = 16 << 20;
+
+    private final DirectoryStore store;
+    private final Host host;
+    private final Host.Lane lane;
+    private final Snapshots.Events events;
+    private final long intervalNanos;
+    private Future<?> replacing = CompletableFuture.completedFuture(null);
+    private long lookNanos = LOOK_NANOS;
+
+    /** The files of this pass that are still to be read. */
+    private final ArrayDeque<ListedFile> unread = new ArrayDeque<>();
+
+    private @Nullable FileReading reading;
+
+    FileCheck(DirectoryStore store, Host host, Host.Lane lane, Snapshots.Events events) {
+        this.store = store;
+        this.host = host;
+        this.lane = lane;
+        this.events = events;
+        intervalNanos = TimeUnit.NANOSECONDS.convert(store.files().disk().checkInterval());
+    }
+
+    void start() {
+        store.damage().onFound(() -> lane.execute(this::repair));
+        after(LOOK_NANOS, FileCheck::look);
+        if (intervalNanos > 0) {
+            after(intervalNanos, FileCheck::beginPass);
+        }
+    }
+
+    /** The timer holds only a weak reference, so that it does not keep a closed replica in memory. */
+    private void after(long nanos, Consumer<FileCheck> task) {
+        WeakReference<FileCheck> self = new WeakReference<>(this);
+        lane.after(nanos, () -> Optional.ofNullable(self.get()).ifPresent(task));
+    }
+
+    /** Looks less often while new snapshots do not help, for example because they fail. */
+    private void look() {
+        boolean isDamaged = store.damage().cause().isPresent();
+        boolean isWasteful = !isDamaged && keepsUnusedSpace();
+        if (isDamaged) {
+            repair();
+        } else if (isWasteful) {
+            replace();
+        }
+        lookNanos = isWasteful ? Math.min(LOOK_NANOS_MAX, 2 * lookNanos) : LOOK_NANOS;
+        after(lookNanos, FileCheck::look);
+    }
+
+    private void repair() {
+        Optional<String> inState = store.damage().inState();
+        if (inState.isPresent()) {
+            events.stateDamaged(inState.get());
+        } else if (store.damage().inSnapshot().isPresent()) {
+            replace();
+        }
+    }
+
+    private void replace() {
+        if (replacing.isDone()) {
+            replacing = events.replace();
+        }
+    }
+
+    /** Returns whether the state has deleted a quarter of the bytes that it shared with the snapshot. */
+    private boolean keepsUnusedSpace() {
+        LiveLinks live = store.damage().live().orElse(null);
+        if (live == null) {
+            return false;
+        }
+        long shared = 0;
+        long unused = 0;
+        for (ListedFile file : listed()) {
+            if (live.contains(file)) {
+                shared += file.length();
+                unused += Files.notExists(live.directory().resolve(file.name())) ? file.length() : 0;
+            }
+        }
+        return unused >= Math.max(UNUSED_BYTES_MIN, shared / 4);
+    }
+
+    private List<ListedFile> listed() {
+        return store.current().map(snapshot -> snapshot.list().stored()).orElse(List.of());
+    }
+
+    private void beginPass() {
+        unread.addAll(listed());
+        step();
+    }
+
+    private void step() {
+        ListedFile file = unread.peek();
+        if (file == null || store.damage().inState().isPresent()) {
+            unread.clear();
+            reading = null;
+            after(intervalNanos, FileCheck::beginPass);
+            return;
+        }
+        long start = host.nanoTime();
+        if (!readMore(file)) {
+            unread.remove();
+            reading = null;
+        }
+        after(Math.max(PAUSE_NANOS_MIN, PAUSE_PER_READ * (host.nanoTime() - start)), FileCheck::step);
+    }
+
+    /** Returns whether a part of the file is left. */
+    private boolean readMore(ListedFile file) {
+        Path path = store.files().stored(file);
+        FileReading read = reading == null ? new FileReading(path) : reading;
+        reading = read;
+        try {
+            try {
+                FileReading.requireLength(path, file);
+                read.read(Math.min(STEP_BYTES, file.length() - read.position()), OutputStream.nullOutputStream());
+                if (read.position() < file.length() || read.matches(file)) {
+                    return read.position() < file.length();
+                }
+            } catch (DamagedFileException | FileNotFoundException e) {
+                LOG.debug("{} is damaged, or a newer snapshot has deleted it", path, e);
+            }
+            // A fetch may have replaced the file between two steps.
+            store.damage().verify(file);
+        } catch (DamagedFileException e) {
+            LOG.debug("the damage to {} is recorded if the file is still needed", path, e);
+        } catch (IOException e) {
+            LOG.warn("{} could not be checked: {}", path, e.toString());
+        }
+        return false;
+    }
+}
