@@ -29,8 +29,11 @@ final class BudgetCheck {
     /** What a replica accepts of small frames, whatever the budget says. */
     private static final long SMALL_FRAMES_BYTES = 257 << 10;
 
-    /** The objects of the empty entries that Multi-Paxos appends at once when the members change. They are one item. */
-    private static final long EMPTY_ENTRIES_BYTES = 1024 * 96;
+    /** Multi-Paxos appends this many empty entries at once when the voters change, whatever the budget says. */
+    private static final long EMPTY_ENTRIES = 1024;
+
+    private static final int ENTRY_HEADER_BYTES = 32;
+    private static final int ENTRY_OBJECT_BYTES = 96;
 
     /** No request takes less. */
     private static final int REQUEST_BYTES_MIN = 160;
@@ -68,8 +71,10 @@ final class BudgetCheck {
 
     private Optional<String> excess(PeerId peer, MemoryBudget budget) {
         wasExhausted |= budget.refusals() > 0;
+        long headers = EMPTY_ENTRIES * ENTRY_HEADER_BYTES
+                * replicas(peer).stream().filter(replica -> replica.status().engine().contains("paxos")).count();
         for (Use use : Use.all()) {
-            long objects = use.equals(Use.UNSYNCED) ? groups.size() * EMPTY_ENTRIES_BYTES : 0;
+            long objects = use.equals(Use.UNSYNCED) ? groups.size() * EMPTY_ENTRIES * ENTRY_OBJECT_BYTES + headers : 0;
             if (budget.usedBytes(use) > budget.bytesMax(use) + allowance(use) + objects) {
                 return Optional.of(
                         "has " + budget.usedBytes(use) + " bytes of " + use + " in a share of " + budget.bytesMax(use));
@@ -83,7 +88,7 @@ final class BudgetCheck {
         if (unsynced > budget.usedBytes(Use.UNSYNCED)) {
             return Optional.of("does not count all " + unsynced + " unsynced bytes");
         }
-        if (unsynced > budget.bytesMax(Use.UNSYNCED) + allowance(Use.UNSYNCED)) {
+        if (unsynced > budget.bytesMax(Use.UNSYNCED) + allowance(Use.UNSYNCED) + headers) {
             return Optional.of("admits " + unsynced + " unsynced bytes to a share of " + budget.bytesMax(Use.UNSYNCED));
         }
         long pending = running.stream().mapToLong(Status::pending).sum();
