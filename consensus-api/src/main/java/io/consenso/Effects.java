@@ -27,8 +27,9 @@ public interface Effects {
     /**
      * Sets a timer, and replaces one with the same name. Every replica applies the command once, in the first later log
      * entry whose {@linkplain Command#timeMillis() time} is at least {@code atMillis}. An idle leader appends such an
-     * entry. Timers fire in the order of their times, and of the calls if those are equal, at most 1,000 in one entry. The command has the session 0,
-     * and its reply is dropped. Only a {@link StateMachine} can set timers.
+     * entry. Timers fire in the order of their times, and of the calls if those are equal. For that order, they wait for
+     * the next entry if this one has set an earlier timer, or has fired 1,000. The command has the session 0, and its reply
+     * is dropped. Only a {@link StateMachine} can set timers.
      */
     void schedule(String name, long atMillis, Bytes command);
 

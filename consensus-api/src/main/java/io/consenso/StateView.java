@@ -4,6 +4,7 @@ package io.consenso;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /** The state at one position of the log. Several threads use a view at the same time, while the state changes further. */
 public interface StateView {
@@ -17,6 +18,11 @@ public interface StateView {
      */
     default boolean writeTo(OutputStream out) throws IOException {
         return false;
+    }
+
+    /** Returns this view if it has the type that a local read asks for. A view that wraps another one asks that one. */
+    default <T> Optional<T> feature(Class<T> type) {
+        return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();
     }
 
     /**

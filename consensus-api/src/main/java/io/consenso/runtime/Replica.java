@@ -127,7 +127,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /** Does the same as {@link #read(Class, ReadMode, Function)} with {@link ReadMode#LINEARIZABLE}. */
-    public <V extends StateView, T> CompletableFuture<T> read(Class<V> type, Function<? super V, ? extends T> function) {
+    public <V extends StateView, T> CompletableFuture<T> read(
+            Class<V> type, Function<? super V, ? extends T> function) {
         return read(type, ReadMode.LINEARIZABLE, function);
     }
 
@@ -142,7 +143,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
             Class<V> type, ReadMode mode, Function<? super V, ? extends T> function) {
         Objects.requireNonNull(type);
         Objects.requireNonNull(function);
-        return running.read(mode, view -> function.apply(type.cast(view)));
+        return running.read(mode, view -> function.apply(view.feature(type).orElseGet(() -> type.cast(view))));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.consenso.StateMachine;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A question to a state machine and its answer, each as one line of text. Equal answers have equal texts; different
@@ -18,7 +19,7 @@ record Answer(String asked, String text) {
     private static final int BYTES_SHOWN_MAX = 60;
     private static final String THROWS = "throws ";
 
-    static Answer toCommand(StateMachine machine, Command command, int position) {
+    static Answer toCommand(Function<Command, Bytes> machine, Command command, int position) {
         String asked = "command " + position + " (" + show(command.payload()) + ")";
         try {
             return new Answer(asked, show(machine.apply(command)));

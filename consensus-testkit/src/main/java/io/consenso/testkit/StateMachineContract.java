@@ -8,8 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.consenso.Bytes;
+import io.consenso.DiskState;
+import io.consenso.EffectSource;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
+import io.consenso.ViewableState;
+import io.consenso.testkit.machine.Standalone;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +42,9 @@ import org.junit.jupiter.api.TestFactory;
  * }
  * }</pre>
  *
- * <p>Commands belong to several sessions, and some sessions expire.
+ * <p>Commands belong to several sessions, and some sessions expire. A {@link DiskState} is opened in a temporary directory,
+ * and its snapshots are the captured files. Queries of a {@link ViewableState} use views. Events and timers of an {@link
+ * EffectSource} are compared like replies, and timers fire. State machines that can be closed are closed.
  *
  * <p>The tests compare the answers of state machines. Use few different keys, so that commands affect each other, and
  * queries that show the whole state. The class needs a constructor without parameters and must be top-level or static,
@@ -51,6 +57,12 @@ public abstract class StateMachineContract {
     private static final int COMMANDS = 200;
     private static final int OTHER_JVMS = 3;
     private static final int OTHER_WORKLOADS = 20;
+
+    /** Each step of the longest test opens a directory. */
+    private static final int COMMANDS_ON_DISK = 40;
+
+    /** The state machines that the running test must close. */
+    private static final ThreadLocal<List<HostedMachine>> HOSTED = new ThreadLocal<>();
 
     /** For subclasses. */
     protected StateMachineContract() {}
@@ -80,8 +92,56 @@ public abstract class StateMachineContract {
         return Workload.of(seed, size, this::command, this::query);
     }
 
+    private StateMachine newMachine() {
+        StateMachine machine = stateMachine();
+        if (!HostedMachine.isNeededFor(machine)) {
+            return machine;
+        }
+        HostedMachine host = new HostedMachine(machine);
+        HOSTED.get().add(host);
+        return host;
+    }
+
+    private Class<?> machineClass() {
+        StateMachine machine = stateMachine();
+        Standalone.close(machine);
+        return machine.getClass();
+    }
+
+    private boolean hasFiles() {
+        StateMachine machine = stateMachine();
+        Standalone.close(machine);
+        return machine.feature(DiskState.class).isPresent();
+    }
+
+    private void close(StateMachine machine) throws IOException {
+        if (machine instanceof HostedMachine host && HOSTED.get().remove(host)) {
+            host.close();
+        }
+    }
+
+    /** Closes all state machines, also if one of them throws. */
+    private void closeAll() throws IOException {
+        if (!HOSTED.get().isEmpty()) {
+            try {
+                close(HOSTED.get().get(0));
+            } finally {
+                closeAll();
+            }
+        }
+    }
+
     private interface Case {
         void run(Workload workload, RandomGenerator random) throws Exception;
+    }
+
+    private void runAndClose(Case test, long seed) throws Exception {
+        HOSTED.set(new ArrayList<>());
+        try {
+            test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
+        } finally {
+            closeAll();
+        }
     }
 
     private Stream<DynamicTest> eachSeed(Case test) {
@@ -90,7 +150,7 @@ public abstract class StateMachineContract {
         return LongStream.range(first, first + count)
                 .mapToObj(seed -> dynamicTest("seed " + seed, () -> {
                     try {
-                        test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
+                        runAndClose(test, seed);
                     } catch (AssertionError e) {
                         throw new AssertionError(e.getMessage() + "\n  replay with -Dconsenso.seed=" + seed, e);
                     }
@@ -101,8 +161,8 @@ public abstract class StateMachineContract {
     @TestFactory
     Stream<DynamicTest> theSameCommandsGiveTheSameRepliesInAnyInstance() {
         return eachSeed((workload, random) -> {
-            List<Answer> first = workload.answersFrom(0, stateMachine());
-            List<Answer> second = workload.answersFrom(0, stateMachine());
+            List<Answer> first = workload.answersFrom(0, newMachine());
+            List<Answer> second = workload.answersFrom(0, newMachine());
             requireSame("two instances given the same commands differ", first, second);
         });
     }
@@ -117,9 +177,9 @@ public abstract class StateMachineContract {
             List<OtherJvm> others = new ArrayList<>();
             try {
                 for (int i = 0; i < OTHER_JVMS; i++) {
-                    others.add(OtherJvm.start(i, getClass(), stateMachine().getClass(), workload.seed(), COMMANDS));
+                    others.add(OtherJvm.start(i, getClass(), machineClass(), workload.seed(), COMMANDS));
                 }
-                List<Answer> here = workload.answersFrom(0, stateMachine());
+                List<Answer> here = workload.answersFrom(0, newMachine());
                 for (OtherJvm other : others) {
                     compare(workload, here, other);
                 }
@@ -145,8 +205,8 @@ public abstract class StateMachineContract {
     @TestFactory
     Stream<DynamicTest> queriesChangeNothing() {
         return eachSeed((workload, random) -> {
-            StateMachine asked = stateMachine();
-            StateMachine left = stateMachine();
+            StateMachine asked = newMachine();
+            StateMachine left = newMachine();
             int end = workload.size() / 2;
             for (int i = 0; i < end; i++) {
                 Answer withQueries = workload.apply(i, asked);
@@ -166,14 +226,14 @@ public abstract class StateMachineContract {
     @TestFactory
     Stream<DynamicTest> aCommandThatThrowsChangesNothing() {
         return eachSeed((workload, random) -> {
-            StateMachine all = stateMachine();
-            StateMachine accepted = stateMachine();
+            StateMachine all = newMachine();
+            StateMachine accepted = newMachine();
             for (int i = 0; i < workload.size(); i++) {
                 Answer answer = workload.apply(i, all);
                 workload.expireBefore(i, accepted);
                 if (!answer.isRejection()) {
-                    Answer without =
-                            Answer.toCommand(accepted, workload.commands().get(i), i + 1);
+                    Answer without = Answer.toCommand(
+                            accepted::apply, workload.commands().get(i), i + 1);
                     requireSame("a command that threw before has changed the state", List.of(without), List.of(answer));
                 }
                 for (Bytes query : workload.queries().get(i)) {
@@ -192,7 +252,7 @@ public abstract class StateMachineContract {
         return eachSeed((workload, random) -> {
             int position = random.nextInt(workload.size());
             StateMachine live = applied(workload, position);
-            StateMachine restored = restored(stateMachine(), written(live.snapshot()));
+            StateMachine restored = restored(newMachine(), written(live.snapshot()));
             requireRestored(workload, position, restored);
             requireSame(
                     "taking a snapshot at " + position + " changed the state",
@@ -208,9 +268,9 @@ public abstract class StateMachineContract {
             int first = random.nextInt(workload.size());
             int second = first + random.nextInt(workload.size() - first);
             StateMachine restored =
-                    restored(stateMachine(), written(applied(workload, first).snapshot()));
+                    restored(newMachine(), written(applied(workload, first).snapshot()));
             workload.applyTo(restored, first, second);
-            requireRestored(workload, second, restored(stateMachine(), written(restored.snapshot())));
+            requireRestored(workload, second, restored(newMachine(), written(restored.snapshot())));
         });
     }
 
@@ -221,6 +281,10 @@ public abstract class StateMachineContract {
     @TestFactory
     Stream<DynamicTest> snapshotsBetweenAnyTwoCommandsChangeNothing() {
         return eachSeed((workload, random) -> {
+            if (hasFiles()) {
+                requireSameWithSnapshots(workload(workload.seed(), COMMANDS_ON_DISK));
+                return;
+            }
             requireSameWithSnapshots(workload);
             for (int i = 0; i < OTHER_WORKLOADS; i++) {
                 requireSameWithSnapshots(workload(random.nextLong(), COMMANDS));
@@ -229,10 +293,13 @@ public abstract class StateMachineContract {
     }
 
     private void requireSameWithSnapshots(Workload workload) throws IOException {
-        StateMachine live = stateMachine();
-        StateMachine restored = stateMachine();
+        boolean isCanonical = hasCanonicalSnapshot() && !hasFiles();
+        StateMachine live = newMachine();
+        StateMachine restored = newMachine();
         for (int i = 0; i < workload.size(); i++) {
-            restored = restored(stateMachine(), written(restored.snapshot()));
+            byte[] snapshot = written(restored.snapshot());
+            close(restored);
+            restored = restored(newMachine(), snapshot);
             Answer expected = workload.apply(i, live);
             Answer actual = workload.apply(i, restored);
             requireSame("snapshots between the commands changed a reply", List.of(expected), List.of(actual));
@@ -242,7 +309,7 @@ public abstract class StateMachineContract {
                         List.of(Answer.toQuery(live, query, i + 1)),
                         List.of(Answer.toQuery(restored, query, i + 1)));
             }
-            if (hasCanonicalSnapshot() && !Arrays.equals(written(live.snapshot()), written(restored.snapshot()))) {
+            if (isCanonical && !Arrays.equals(written(live.snapshot()), written(restored.snapshot()))) {
                 fail("snapshots between the commands changed the state, as a snapshot after " + expected.asked()
                         + " shows");
             }
@@ -253,7 +320,7 @@ public abstract class StateMachineContract {
     @TestFactory
     Stream<DynamicTest> anEmptyStateIsAStateToo() {
         return eachSeed((workload, random) -> {
-            byte[] empty = written(stateMachine().snapshot());
+            byte[] empty = written(newMachine().snapshot());
             requireRestored(workload, 0, restored(applied(workload, workload.size() / 2), empty));
         });
     }
@@ -279,7 +346,7 @@ public abstract class StateMachineContract {
             StateMachine live = applied(workload, position);
             ReplicatedState.Snapshot snapshot = live.snapshot();
             workload.applyTo(live, position, workload.size());
-            requireRestored(workload, position, restored(stateMachine(), written(snapshot)));
+            requireRestored(workload, position, restored(newMachine(), written(snapshot)));
         });
     }
 
@@ -290,7 +357,7 @@ public abstract class StateMachineContract {
             int position = random.nextInt(workload.size() / 2);
             StateMachine live = applied(workload, position);
             byte[] snapshot = writtenBeside(live.snapshot(), live, workload, position);
-            requireRestored(workload, position, restored(stateMachine(), snapshot));
+            requireRestored(workload, position, restored(newMachine(), snapshot));
         });
     }
 
@@ -299,7 +366,7 @@ public abstract class StateMachineContract {
     Stream<DynamicTest> restoreReadsFromAStreamThatGivesFewBytesAtATime() {
         return eachSeed((workload, random) -> {
             int position = random.nextInt(workload.size());
-            StateMachine restored = stateMachine();
+            StateMachine restored = newMachine();
             byte[] snapshot = written(applied(workload, position).snapshot());
             restored.restore(new InputStream() {
                 private final InputStream all = new ByteArrayInputStream(snapshot);
@@ -321,13 +388,14 @@ public abstract class StateMachineContract {
     /** Restores a truncated snapshot. */
     @TestFactory
     Stream<DynamicTest> restoreRefusesASnapshotThatWasCutShort() {
-        assumeTrue(refusesTruncatedSnapshots(), "this state machine does not detect truncated snapshots");
+        assumeTrue(
+                refusesTruncatedSnapshots() && !hasFiles(), "this state machine does not detect truncated snapshots");
         return eachSeed((workload, random) -> {
             byte[] whole = written(applied(workload, workload.size()).snapshot());
             for (int i = 0; i < 20 && whole.length > 0; i++) {
                 byte[] cut = Arrays.copyOf(whole, i == 0 ? 0 : random.nextInt(whole.length));
                 try {
-                    stateMachine().restore(new ByteArrayInputStream(cut));
+                    newMachine().restore(new ByteArrayInputStream(cut));
                 } catch (IOException expected) {
                     continue;
                 }
@@ -340,17 +408,17 @@ public abstract class StateMachineContract {
     /** Compares the snapshots of a state that was reached by commands and of the same state after a restore. */
     @TestFactory
     Stream<DynamicTest> equalStatesWriteEqualSnapshots() {
-        assumeTrue(hasCanonicalSnapshot(), "this state machine does not promise it");
+        assumeTrue(hasCanonicalSnapshot() && !hasFiles(), "this state machine does not promise it");
         return eachSeed((workload, random) -> {
             int position = random.nextInt(workload.size());
             byte[] snapshot = written(applied(workload, position).snapshot());
             assertThat(written(applied(workload, position).snapshot())).isEqualTo(snapshot);
-            assertThat(written(restored(stateMachine(), snapshot).snapshot())).isEqualTo(snapshot);
+            assertThat(written(restored(newMachine(), snapshot).snapshot())).isEqualTo(snapshot);
         });
     }
 
     private StateMachine applied(Workload workload, int count) {
-        StateMachine machine = stateMachine();
+        StateMachine machine = newMachine();
         workload.applyTo(machine, 0, count);
         return machine;
     }

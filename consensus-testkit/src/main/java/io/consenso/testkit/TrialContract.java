@@ -51,7 +51,12 @@ public abstract class TrialContract {
 
     /** Returns a trial of an engine with registers of any style of replication. */
     public static <M, S extends ReplicatedState> Trial<S> trial(TestedEngine<M> engine, Supplier<S> registers) {
-        return Trial.of(engine.factory(), registers)
+        return configured(engine, Trial.of(engine.factory(), registers));
+    }
+
+    /** Gives a trial of registers the load, the groups and the observers for this engine. */
+    public static <M, S extends ReplicatedState> Trial<S> configured(TestedEngine<M> engine, Trial<S> ofRegisters) {
+        return ofRegisters
                 .workload(Workload.registers(6))
                 .groups(GROUPS)
                 .electionTimeout(engine.timeout())

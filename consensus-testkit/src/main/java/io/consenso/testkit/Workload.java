@@ -82,7 +82,7 @@ record Workload(long seed, List<Command> commands, List<Long> expired, List<List
     /** Applies the command at this position, after the expiry that belongs before it. */
     Answer apply(int position, StateMachine machine) {
         expireBefore(position, machine);
-        return Answer.toCommand(machine, commands.get(position), position + 1);
+        return Answer.toCommand(machine::apply, commands.get(position), position + 1);
     }
 
     /** Applies the commands from {@code from} (inclusive) to {@code toExclusive} and ignores the replies. */

@@ -30,6 +30,10 @@ public final class DecidingRegisterMachine implements DecidingStateMachine {
         return registers.apply(text.startsWith("append ") ? decided(command, decision) : command);
     }
 
+    RegisterMachine registers() {
+        return registers;
+    }
+
     private static Command decided(Command command, Bytes decision) {
         return new Command(
                 command.index(),

@@ -36,6 +36,10 @@ public final class PrimaryRegisterMachine implements PrimaryStateMachine {
         return outcomes;
     }
 
+    RegisterMachine registers() {
+        return registers;
+    }
+
     private static Executed execute(Command request, RegisterMachine scratch) {
         String[] words = request.payload().toUtf8().split(" ", -1);
         if (words.length < 2) {

@@ -5,6 +5,7 @@ package io.consenso.testkit.simulation;
 import io.consenso.Bytes;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +71,11 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public Optional<Path> stateDirectory(String group) {
         return storage.stateDirectory(group);
+    }
+
+    @Override
+    public StateDisk stateDisk() {
+        return storage.stateDisk();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.consenso.testkit.simulation;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.DiskState;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -78,6 +79,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     private final Map<PeerId, MemberSetup> setups = new HashMap<>();
     private Set<MemberSetup.Kind> knownSetups = Set.of(MemberSetup.Kind.AGREED);
+    private boolean closesMachines;
     private Consumer<PeerId> diskReplaced = peer -> {};
 
     private SimulatedCluster(
@@ -212,6 +214,15 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     /** Adds a listener to every replica that starts from now on. */
     public SimulatedCluster<S> listener(Function<PeerId, ReplicaListener> listenerOf) {
         listeners.add(listenerOf);
+        return this;
+    }
+
+    /**
+     * Closes each state machine that is {@link AutoCloseable} when its process ends, also by a crash. A {@link DiskState}
+     * and its views are freed without this call.
+     */
+    public SimulatedCluster<S> closingMachines() {
+        closesMachines = true;
         return this;
     }
 
@@ -402,7 +413,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     private Optional<Replica> boot(SimulatedNode node, boolean replaceLostStorage) {
         S machine = newMachine.apply(node.peer());
         try {
-            Replica replica = start(node, machine, replaceLostStorage);
+            Replica replica = start(node, TimedMachine.of(node, closesMachines, machine), replaceLostStorage);
             machines.put(node.peer(), machine);
             return Optional.of(replica);
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
@@ -412,7 +423,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
     }
 
-    private Replica start(SimulatedNode node, S machine, boolean replaceLostStorage) throws IOException {
+    private Replica start(SimulatedNode node, ReplicatedState machine, boolean replaceLostStorage) throws IOException {
         boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS) && !joining.contains(node.peer());
         boolean hasOtherSettings = isMisconfigured(node, MemberSetup.Kind.OTHER_SETTINGS);
         Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
@@ -431,7 +442,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
                         .filter(peer -> joins ? peer.equals(node.peer()) : founders.contains(peer))
                         .toList())
                 .engine(hasOtherSettings ? wrongEngine.orElseThrow() : engines.apply(node.peer()))
-                .stateMachine(TimedMachine.of(node, machine))
+                .stateMachine(machine)
                 .options(options.apply(node.peer()))
                 .replaceLostStorage(replaceLostStorage)
                 .listener(new HaltListener(node.peer()));

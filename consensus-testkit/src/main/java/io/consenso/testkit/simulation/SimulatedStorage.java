@@ -5,6 +5,7 @@ package io.consenso.testkit.simulation;
 import io.consenso.Bytes;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
+import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,6 +109,23 @@ final class SimulatedStorage implements Storage {
     public Optional<Path> stateDirectory(String group) {
         return Optional.of(
                 process.isAlive() ? disk.stateDirectory(group) : disk.files().ofTheDead());
+    }
+
+    /** A sync takes time and fails like the commit of a snapshot. It does not reach the real disk. */
+    @Override
+    public StateDisk stateDisk() {
+        return new StateDisk() {
+            @Override
+            public void sync(Path path) throws IOException {
+                if (!process.mayAct()) {
+                    throw new ProcessDied();
+                }
+                long nanos = commit(0);
+                if (nanos > 0) {
+                    process.simulation.block(nanos);
+                }
+            }
+        };
     }
 
     @Override

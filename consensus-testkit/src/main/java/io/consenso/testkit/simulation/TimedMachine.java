@@ -12,55 +12,73 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A state machine whose calls take as long as its node says. They block the calling lane. */
 abstract class TimedMachine {
     private final SimulatedNode node;
     private final ReplicatedState machine;
+    private final MachineResources resources;
 
-    private TimedMachine(SimulatedNode node, ReplicatedState machine) {
+    private TimedMachine(SimulatedNode node, boolean closes, ReplicatedState machine) {
         this.node = node;
         this.machine = machine;
+        resources = new MachineResources(Objects.requireNonNull(node.running()), machine, closes);
     }
 
-    /** Wraps the state machine. The wrapper has the same style of replication. */
-    static ReplicatedState of(SimulatedNode node, ReplicatedState machine) {
+    /**
+     * Wraps the state machine. The wrapper has the same style of replication.
+     *
+     * @param closes whether an {@link AutoCloseable} state machine is closed when the running process ends
+     */
+    static ReplicatedState of(SimulatedNode node, boolean closes, ReplicatedState machine) {
         if (machine instanceof DecidingStateMachine deciding) {
-            return new Deciding(node, deciding);
+            return new Deciding(node, closes, deciding);
         }
         if (machine instanceof PrimaryStateMachine primary) {
-            return new Primary(node, primary);
+            return new Primary(node, closes, primary);
         }
-        return new Active(node, (StateMachine) machine);
+        return new Active(node, closes, (StateMachine) machine);
     }
 
     final void work(Work what) {
         node.work(what);
+        requireAlive();
+    }
+
+    final void requireAlive() {
+        resources.requireAlive();
     }
 
     public void versionRaised(int version) {
+        requireAlive();
         machine.versionRaised(version);
     }
 
     public void historyBegan(long timeMillis) {
+        requireAlive();
         machine.historyBegan(timeMillis);
     }
 
     public void sessionExpired(long session, long timeMillis) {
+        requireAlive();
         machine.sessionExpired(session, timeMillis);
     }
 
     public <T> Optional<T> feature(Class<T> type) {
-        return machine.feature(type);
+        return resources.feature(type);
     }
 
     public Bytes query(Bytes query) {
+        requireAlive();
         return machine.query(query);
     }
 
     public ReplicatedState.Snapshot snapshot() {
+        requireAlive();
         ReplicatedState.Snapshot captured = machine.snapshot();
+        Runnable release = resources.hold(captured);
         return new ReplicatedState.Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
@@ -70,21 +88,22 @@ abstract class TimedMachine {
 
             @Override
             public void release() {
-                captured.release();
+                release.run();
             }
         };
     }
 
     public void restore(InputStream in) throws IOException {
         work(Work.RESTORE);
+        resources.requireNoView("restored");
         machine.restore(in);
     }
 
     private static final class Active extends TimedMachine implements StateMachine {
         private final StateMachine machine;
 
-        Active(SimulatedNode node, StateMachine machine) {
-            super(node, machine);
+        Active(SimulatedNode node, boolean closes, StateMachine machine) {
+            super(node, closes, machine);
             this.machine = machine;
         }
 
@@ -98,13 +117,14 @@ abstract class TimedMachine {
     private static final class Deciding extends TimedMachine implements DecidingStateMachine {
         private final DecidingStateMachine machine;
 
-        Deciding(SimulatedNode node, DecidingStateMachine machine) {
-            super(node, machine);
+        Deciding(SimulatedNode node, boolean closes, DecidingStateMachine machine) {
+            super(node, closes, machine);
             this.machine = machine;
         }
 
         @Override
         public Bytes decide(Bytes command) {
+            requireAlive();
             return machine.decide(command);
         }
 
@@ -118,8 +138,8 @@ abstract class TimedMachine {
     private static final class Primary extends TimedMachine implements PrimaryStateMachine {
         private final PrimaryStateMachine machine;
 
-        Primary(SimulatedNode node, PrimaryStateMachine machine) {
-            super(node, machine);
+        Primary(SimulatedNode node, boolean closes, PrimaryStateMachine machine) {
+            super(node, closes, machine);
             this.machine = machine;
         }
 

@@ -79,7 +79,7 @@ final class AgreementCheck {
             return;
         }
         places.putIfAbsent(operation, n);
-        commands.putIfAbsent(operation, withoutPayload(command));
+        commands.putIfAbsent(operation, Tagged.with(command, Bytes.EMPTY));
         order.add(now);
         int times = timesApplied.merge(operation, 1, Integer::sum);
         if (times > 1) {
@@ -100,16 +100,6 @@ final class AgreementCheck {
     Optional<Model.Applied> appliedAs(long operation) {
         return Optional.ofNullable(commands.get(operation))
                 .map(command -> new Model.Applied(command, Optional.ofNullable(decisions.get(operation))));
-    }
-
-    private static Command withoutPayload(Command command) {
-        return new Command(
-                command.index(),
-                command.ordinal(),
-                command.timeMillis(),
-                command.seed(),
-                command.session(),
-                Bytes.EMPTY);
     }
 
     long chainOf(int n) {

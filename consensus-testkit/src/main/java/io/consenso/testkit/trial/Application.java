@@ -31,6 +31,8 @@ final class Application {
     private static final int CAPTURES_PER_ERROR = 3;
     private static final long BLOCK_MILLIS_MAX = 5_000;
     private static final int TASKS_PER_ERROR = 10_000;
+    private static final int QUERIES_PER_SCAN = 8;
+    private static final int SCAN_MILLIS_BITS = 12;
     private static final String NO_THREAD = "no thread";
 
     private final Simulation simulation;
@@ -40,6 +42,7 @@ final class Application {
     private final boolean throwsErrors;
     private final boolean runsOutOfMemory;
     private final RandomGenerator threads;
+    private final RandomGenerator scans;
     private final boolean runsOutOfThreads;
     private final Map<PeerId, Integer> blocked = new HashMap<>();
     private final Map<String, Long> effects = new TreeMap<>();
@@ -53,12 +56,17 @@ final class Application {
         throwsErrors = random.nextInt(4) == 0;
         runsOutOfMemory = random.nextInt(4) == 0;
         threads = simulation.random("memory");
+        scans = simulation.random("scans");
         runsOutOfThreads = threads.nextInt(4) == 0;
     }
 
     /** Ends the misbehavior. Blocked callbacks continue when their time is over. */
     void calm() {
         isCalm = true;
+    }
+
+    boolean isCalm() {
+        return isCalm;
     }
 
     boolean isBlocking(PeerId peer) {
@@ -90,6 +98,14 @@ final class Application {
         if (runsOutOfMemory && !isCalm && random.nextInt(CAPTURES_PER_ERROR) == 0) {
             count("snapshot throws");
             throw new OutOfMemoryError("no memory for a snapshot (injected by the trial)");
+        }
+    }
+
+    /** Called before a view answers a query. May block. */
+    void scans(PeerId peer) {
+        if (!isCalm && scans.nextInt(QUERIES_PER_SCAN) == 0) {
+            count("slow queries of views");
+            simulation.node(peer).takes(Duration.ofMillis(1L << scans.nextInt(SCAN_MILLIS_BITS)));
         }
     }
 
@@ -129,7 +145,7 @@ final class Application {
         }
     }
 
-    private void count(String what) {
+    void count(String what) {
         effects.merge(what, 1L, Long::sum);
     }
 

@@ -6,8 +6,10 @@ import io.consenso.testkit.history.Model;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.testkit.history.Operation.Outcome;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,96 +18,80 @@ import java.util.Optional;
  * takes linear time, while the search for any order may take very long. If this order does not explain the history,
  * another order may.
  *
- * <p>Commands keep their order. Each query is placed at the earliest possible position whose state gives its reply.
+ * <p>Commands keep their order. Each query is placed at the earliest possible position whose state gives its reply. The
+ * model only moves forward.
  */
 final class AppliedOrder<S> {
     private final Model<S> model;
-    private final AgreementCheck agreement;
-    private final List<S> states = new ArrayList<>();
-    private final List<Operation> order = new ArrayList<>();
+    private final List<Operation> commands;
 
-    AppliedOrder(Model<S> model, AgreementCheck agreement) {
+    /** The answered queries that have no position yet, in the order of their invocation. */
+    private final Deque<Operation> queries = new ArrayDeque<>();
+
+    AppliedOrder(Model<S> model, AgreementCheck agreement, List<Operation> operations) {
         this.model = model;
-        this.agreement = agreement;
-    }
-
-    /** Returns whether the order gives every reply and respects the order of invocations and returns. */
-    boolean explains(List<Operation> operations) {
-        operations.stream()
+        commands = operations.stream()
                 .filter(operation -> operation.kind() == Kind.COMMAND && agreement.timesApplied(operation.id()) > 0)
                 .sorted(Comparator.comparingInt(operation -> agreement.placeOf(operation.id())))
-                .forEach(order::add);
-        return replay() && keepsTime() && placesQueries(operations);
+                .toList();
+        operations.stream()
+                .filter(operation -> operation.kind() == Kind.QUERY && operation.outcome() == Outcome.OK)
+                .forEach(queries::add);
     }
 
-    private boolean replay() {
+    /** Returns the first operation whose reply or time the order does not explain. */
+    Optional<Operation> unexplained() {
+        long[] returnedFirst = new long[commands.size() + 1];
+        returnedFirst[commands.size()] = Long.MAX_VALUE;
+        for (int i = commands.size() - 1; i >= 0; i--) {
+            returnedFirst[i] = Math.min(returnedFirst[i + 1], returned(commands.get(i)));
+        }
         S state = model.initial();
-        states.add(state);
-        for (Operation command : order) {
+        for (int i = 0; i < commands.size(); i++) {
+            Operation command = commands.get(i);
+            Optional<Operation> overtaken =
+                    placeQueries(state, returnedFirst[i]).filter(query -> query.precedes(command));
+            if (overtaken.isPresent()) {
+                return overtaken;
+            }
             Model.Step<S> step = model.step(state, command);
-            boolean isSeen = command.outcome() == Outcome.OK;
-            if (step.reply().isEmpty()
-                    || (isSeen && !model.explains(command, step.reply().get()))) {
-                return false;
+            if (returnedFirst[i] < command.invoked().place() || !explains(command, step)) {
+                return Optional.of(command);
             }
             state = step.next();
-            states.add(state);
         }
-        return true;
+        return placeQueries(state, Long.MAX_VALUE);
     }
 
-    /** Returns whether no command comes before one that had returned when it was invoked. */
-    private boolean keepsTime() {
-        long invokedLast = -1;
-        for (Operation command : order) {
-            if (command.returned().place() < invokedLast && command.outcome() == Outcome.OK) {
-                return false;
+    /**
+     * Places the queries that this state explains and that nothing without a position precedes. Returns the query that has
+     * returned first of those that the state does not explain.
+     *
+     * @param returnedFirst when the first of the remaining commands has returned
+     */
+    private Optional<Operation> placeQueries(S state, long returnedFirst) {
+        Operation first = null;
+        for (Iterator<Operation> each = queries.iterator(); each.hasNext(); ) {
+            Operation query = each.next();
+            if (returnedFirst < query.invoked().place() || (first != null && first.precedes(query))) {
+                break;
             }
-            invokedLast = Math.max(invokedLast, command.invoked().place());
+            if (explains(query, model.step(state, query))) {
+                each.remove();
+            } else if (first == null || returned(query) < returned(first)) {
+                first = query;
+            }
         }
-        return true;
+        return Optional.ofNullable(first);
     }
 
-    private boolean placesQueries(List<Operation> operations) {
-        List<Placed> placed = new ArrayList<>();
-        for (Operation query : operations) {
-            if (query.kind() == Kind.QUERY && query.outcome() == Outcome.OK) {
-                Optional<Placed> place = place(query, placed);
-                if (place.isEmpty()) {
-                    return false;
-                }
-                placed.add(place.get());
-            }
-        }
-        return true;
+    private boolean explains(Operation operation, Model.Step<S> step) {
+        return step.reply()
+                .filter(reply -> operation.outcome() != Outcome.OK || model.explains(operation, reply))
+                .isPresent();
     }
 
-    /** A query after this number of commands. */
-    private record Placed(Operation query, int after) {}
-
-    private Optional<Placed> place(Operation query, List<Placed> before) {
-        int from = 0;
-        int to = order.size();
-        for (int i = 0; i < order.size(); i++) {
-            if (order.get(i).precedes(query)) {
-                from = i + 1;
-            } else if (query.precedes(order.get(i))) {
-                to = Math.min(to, i);
-            }
-        }
-        for (Placed earlier : before) {
-            if (earlier.query().precedes(query)) {
-                from = Math.max(from, earlier.after());
-            }
-        }
-        for (int after = from; after <= to; after++) {
-            if (model.step(states.get(after), query)
-                    .reply()
-                    .filter(reply -> model.explains(query, reply))
-                    .isPresent()) {
-                return Optional.of(new Placed(query, after));
-            }
-        }
-        return Optional.empty();
+    private static long returned(Operation operation) {
+        return operation.outcome() == Outcome.OK ? operation.returned().place() : Long.MAX_VALUE;
     }
 }

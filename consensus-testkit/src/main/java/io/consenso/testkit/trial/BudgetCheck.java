@@ -44,11 +44,16 @@ final class BudgetCheck {
     private final long itemBytesMax;
     private boolean wasExhausted;
 
-    BudgetCheck(Trial<?> trial, Nodes nodes, Environment environment, List<? extends SimulatedCluster<?>> groups) {
+    BudgetCheck(
+            Trial<?> trial,
+            boolean isActive,
+            Nodes nodes,
+            Environment environment,
+            List<? extends SimulatedCluster<?>> groups) {
         simulation = nodes.simulation();
         verdict = nodes.verdict();
         this.groups = groups;
-        itemBytesMax = environment.entryBytesMax(trial.isActive());
+        itemBytesMax = environment.entryBytesMax(isActive);
         RandomGenerator random = simulation.random("budget");
         boolean mayBeSmall = trial.drawsLimits() && !environment.hasLongReplies();
         if (mayBeSmall && random.nextInt(environment.hasSmallLimits() ? 2 : 6) == 0) {
@@ -71,8 +76,11 @@ final class BudgetCheck {
 
     private Optional<String> excess(PeerId peer, MemoryBudget budget) {
         wasExhausted |= budget.refusals() > 0;
-        long headers = EMPTY_ENTRIES * ENTRY_HEADER_BYTES
-                * replicas(peer).stream().filter(replica -> replica.status().engine().contains("paxos")).count();
+        long headers = EMPTY_ENTRIES
+                * ENTRY_HEADER_BYTES
+                * replicas(peer).stream()
+                        .filter(replica -> replica.status().engine().contains("paxos"))
+                        .count();
         for (Use use : Use.all()) {
             long objects = use.equals(Use.UNSYNCED) ? groups.size() * EMPTY_ENTRIES * ENTRY_OBJECT_BYTES + headers : 0;
             if (budget.usedBytes(use) > budget.bytesMax(use) + allowance(use) + objects) {

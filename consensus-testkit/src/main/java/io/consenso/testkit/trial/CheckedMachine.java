@@ -6,58 +6,88 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
+import io.consenso.DiskState;
+import io.consenso.EffectSource;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.StateMachine;
+import io.consenso.StateView;
+import io.consenso.ViewableState;
 import io.consenso.testkit.history.History;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Reports everything that the user's state machine applies to the {@link AgreementCheck}. */
+/** Reports everything that the user's state machine applies to the {@link AgreementCheck} and the {@link EffectsCheck}. */
 final class CheckedMachine<S extends ReplicatedState> {
+    /** The file that the trial adds to a snapshot that is a directory. */
+    private static final String HEADER = "trial-header";
+
+    private static final Bytes CORRUPTION = Bytes.ofUtf8("corrupted by the trial");
+
     private final PeerId peer;
     private final S machine;
+    private final Checks<S> checks;
     private final AgreementCheck agreement;
-    private final ToLongFunction<? super S> digest;
-    private final Environment.StateSize size;
-    private final Runnable capturing;
+    private final StateDisks.Disk disk;
+    private final CheckedEffects effects;
     private final IntConsumer raised;
     private int applied;
     private int version = 1;
+    private @Nullable LongConsumer corruptsReply;
+    private boolean corruptsState;
+
+    /**
+     * What all state machines of a group share.
+     *
+     * @param digest runs the checks of the state, and returns the value that replicas compare
+     * @param size the bytes to add to snapshots and replies, to simulate a larger state
+     */
+    record Checks<S>(
+            AgreementCheck agreement,
+            EffectsCheck effects,
+            ToLongFunction<S> digest,
+            Environment.StateSize size,
+            Application application) {}
 
     /**
      * Wraps a new state machine.
      *
-     * @param size the bytes to add to snapshots and replies, to simulate a larger state
-     * @param capturing runs before each snapshot and may throw
      * @param raised receives each new version of the group
      */
-    CheckedMachine(
-            PeerId peer,
-            S machine,
-            AgreementCheck agreement,
-            ToLongFunction<? super S> digest,
-            Environment.StateSize size,
-            Runnable capturing,
-            IntConsumer raised) {
+    CheckedMachine(PeerId peer, S machine, Checks<S> checks, StateDisks.Disk disk, IntConsumer raised) {
         this.peer = peer;
         this.machine = machine;
-        this.agreement = agreement;
-        this.digest = digest;
-        this.size = size;
-        this.capturing = capturing;
+        this.checks = checks;
+        this.disk = disk;
         this.raised = raised;
+        agreement = checks.agreement();
+        effects = new CheckedEffects(peer, checks.effects());
+    }
+
+    /** Gives the replica a wrong reply to the next command of a client, and reports the index of its entry. */
+    void corruptReply(LongConsumer index) {
+        corruptsReply = index;
+    }
+
+    /** Makes the bytes wrong by which the replica digests its whole state. */
+    void corruptState() {
+        corruptsState = true;
     }
 
     S machine() {
@@ -78,19 +108,57 @@ final class CheckedMachine<S extends ReplicatedState> {
         return new Active((StateMachine) machine);
     }
 
-    private void note(Command command, long operation, Bytes reply) {
-        agreement.applied(peer, applied++, command, operation, reply, digest.applyAsLong(machine) + version);
+    private void note(Command command, long tag, long operation, Bytes reply, boolean hasThrown) {
+        disk.replies();
+        agreement.applied(
+                peer, applied++, command, operation, reply, checks.digest().applyAsLong(machine) + version);
+        effects.endStep(Optional.of(new EffectsCheck.Cause(command, tag, operation)), hasThrown);
     }
 
     /** Applies a command and reports the reply, or the exception, which must be the same on every replica, too. */
-    private Bytes noted(Command command, long operation, Supplier<Bytes> application) {
+    private Bytes noted(Command command, long tag, Supplier<Bytes> application) {
+        long operation = checks.effects().operation(tag);
+        effects.beginStep();
+        Bytes reply;
         try {
-            Bytes reply = application.get();
-            note(command, operation, reply);
-            return reply;
+            reply = disk.applying(command, application);
         } catch (Exception e) {
-            note(command, operation, History.rejection(Rejected.by(e)));
+            if (!disk.haltsFor(e)) {
+                note(command, tag, operation, History.rejection(Rejected.by(e)), true);
+            }
             throw e;
+        }
+        note(command, tag, operation, reply, false);
+        if (corruptsReply == null || tag < 0) {
+            return reply;
+        }
+        corruptsReply.accept(command.index());
+        corruptsReply = null;
+        return Bytes.concat(List.of(CORRUPTION, reply));
+    }
+
+    /** Returns what a snapshot must keep of this object. */
+    private Bytes header() {
+        return Bytes.wrap(ByteBuffer.allocate(
+                        Integer.BYTES + 2 * Long.BYTES + checks.size().bytes())
+                .putInt(applied)
+                .putLong(agreement.chainOf(applied))
+                .putLong(effects.position())
+                .array());
+    }
+
+    private void restoreHeader(InputStream in) throws IOException {
+        DataInputStream data = new DataInputStream(in);
+        applied = data.readInt();
+        agreement.restored(peer, applied, data.readLong());
+        effects.restore(data.readLong());
+        data.skipNBytes(checks.size().bytes());
+        disk.hasSnapshot();
+    }
+
+    private void mayCorrupt(OutputStream out) throws IOException {
+        if (corruptsState) {
+            CORRUPTION.writeTo(out);
         }
     }
 
@@ -106,15 +174,38 @@ final class CheckedMachine<S extends ReplicatedState> {
         }
 
         public void historyBegan(long timeMillis) {
-            machine.historyBegan(timeMillis);
+            step(() -> machine.historyBegan(timeMillis));
         }
 
         public void sessionExpired(long session, long timeMillis) {
-            machine.sessionExpired(session, timeMillis);
+            step(() -> machine.sessionExpired(session, timeMillis));
+        }
+
+        private void step(Runnable call) {
+            effects.beginStep();
+            try {
+                call.run();
+            } catch (Exception e) {
+                if (!disk.haltsFor(e)) {
+                    effects.endStep(Optional.empty(), true);
+                }
+                throw e;
+            }
+            effects.endStep(Optional.empty(), false);
         }
 
         public <T> Optional<T> feature(Class<T> type) {
-            return machine.feature(type);
+            return machine.feature(type).map(found -> type.cast(checked(type, found)));
+        }
+
+        private Object checked(Class<?> type, Object feature) {
+            if (type == DiskState.class) {
+                return new CheckedFiles((DiskState) feature);
+            }
+            if (type == ViewableState.class) {
+                return (ViewableState) index -> new SlowView(((ViewableState) feature).view(index));
+            }
+            return type == EffectSource.class ? effects.attaching((EffectSource) feature) : feature;
         }
 
         public Bytes query(Bytes query) {
@@ -122,19 +213,16 @@ final class CheckedMachine<S extends ReplicatedState> {
         }
 
         public Snapshot snapshot() {
-            capturing.run();
+            checks.application().captures();
+            disk.hasSnapshot();
             Snapshot captured = machine.snapshot();
-            int held = applied;
-            long chain = agreement.chainOf(held);
+            Bytes header = header();
             return new Snapshot() {
                 @Override
                 public void writeTo(OutputStream out) throws IOException {
-                    DataOutputStream data = new DataOutputStream(out);
-                    data.writeInt(held);
-                    data.writeLong(chain);
-                    data.write(new byte[size.bytes()]);
-                    data.flush();
+                    header.writeTo(out);
                     captured.writeTo(out);
+                    mayCorrupt(out);
                 }
 
                 @Override
@@ -145,13 +233,91 @@ final class CheckedMachine<S extends ReplicatedState> {
         }
 
         public void restore(InputStream in) throws IOException {
-            DataInputStream data = new DataInputStream(in);
-            int held = data.readInt();
-            long chain = data.readLong();
-            data.skipNBytes(size.bytes());
+            restoreHeader(in);
             machine.restore(in);
-            applied = held;
-            agreement.restored(peer, held, chain);
+        }
+    }
+
+    private final class CheckedFiles implements DiskState {
+        private final DiskState files;
+
+        CheckedFiles(DiskState files) {
+            this.files = files;
+        }
+
+        @Override
+        public void open(Path live) throws IOException {
+            applied = 0;
+            effects.restore(0);
+            Path header = live.resolve(HEADER);
+            if (Files.exists(header)) {
+                restoreHeader(new ByteArrayInputStream(Files.readAllBytes(header)));
+                Files.delete(header);
+            }
+            disk.opened(live);
+            files.open(live);
+        }
+
+        @Override
+        public void capture(Path target) throws IOException {
+            checks.application().captures();
+            disk.hasSnapshot();
+            files.capture(target);
+            Files.write(target.resolve(HEADER), header().toArray());
+        }
+
+        @Override
+        public boolean isImmutable(String name) {
+            return !name.equals(HEADER) && files.isImmutable(name);
+        }
+
+        @Override
+        public void entryApplied() throws IOException {
+            disk.entryApplied(files);
+        }
+
+        @Override
+        public int directoriesFrom() {
+            return files.directoriesFrom();
+        }
+
+        @Override
+        public void close() throws IOException {
+            files.close();
+        }
+    }
+
+    /** A view whose queries sometimes take long, so that commands, installations and the end of the replica meet them. */
+    private final class SlowView implements StateView {
+        private final StateView view;
+
+        SlowView(StateView view) {
+            this.view = view;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            checks.application().scans(peer);
+            return view.query(query);
+        }
+
+        @Override
+        public boolean writeTo(OutputStream out) throws IOException {
+            boolean isWritten = view.writeTo(out);
+            if (isWritten) {
+                mayCorrupt(out);
+            }
+            return isWritten;
+        }
+
+        @Override
+        public <T> Optional<T> feature(Class<T> type) {
+            return view.feature(type);
+        }
+
+        @Override
+        public void release() {
+            view.release();
         }
     }
 
@@ -164,8 +330,9 @@ final class CheckedMachine<S extends ReplicatedState> {
 
         @Override
         public Bytes apply(Command command) {
-            return size.padded(
-                    noted(command, Tagged.operation(command.payload()), () -> inner.apply(Tagged.untagged(command))));
+            return checks.size()
+                    .padded(noted(
+                            command, Tagged.operation(command.payload()), () -> inner.apply(Tagged.untagged(command))));
         }
     }
 

@@ -39,6 +39,9 @@ record Environment(
     /** The maximum size of an entry with small bounds. */
     private static final int ENTRY_BYTES = 8 << 10;
 
+    /** The smallest piece of a snapshot with files or events. */
+    private static final int CHUNK_BYTES_MIN = 1 << 10;
+
     /** The size of a snapshot without the state. */
     private static final int SNAPSHOT_OVERHEAD = 8 << 10;
 
@@ -178,6 +181,20 @@ record Environment(
                 slow);
     }
 
+    /** Files and events make snapshots longer, and real files take real time. Most runs keep only a few events. */
+    Environment fitTo(Machines<?> machines, RandomGenerator random) {
+        if (!machines.hasFiles() && !machines.hasEffects()) {
+            return this;
+        }
+        ReplicaOptions.Builder fitting = options.toBuilder()
+                .snapshotChunkBytes(Math.max(options.snapshotChunkBytes(), CHUNK_BYTES_MIN))
+                .feedBytesMax(1L << (10 + 2 * random.nextInt(isSlow() ? 2 : 4)));
+        if (machines.hasFiles() && !hasLongReplies() && !hasSmallLimits()) {
+            fitting.snapshotEvery(16L << random.nextInt(5), 1 << 20, Duration.ofHours(1));
+        }
+        return new Environment(replicas, links, disk, fitting.build(), clients, thinking, limits, state);
+    }
+
     /** Returns a copy in which timers slow down as soon as two groups of a node are awake. */
     Environment withSlowClocks() {
         ReplicaOptions slow = options.toBuilder().groupsAtFullSpeed(1).build();
@@ -222,6 +239,8 @@ record Environment(
                         .trailingEntries(variant % 7)
                         .snapshotChunkBytes((int) (options.snapshotChunkBytes() / (1 + variant % 4)))
                         .cacheBytes(1 + variant)
+                        .feedBytesMax(options.feedBytesMax() * (1 + variant % 3))
+                        .parallelQueriesMax((int) (1 + variant % 5))
                         .build();
     }
 
@@ -287,6 +306,7 @@ record Environment(
         Duration requestTimeout = Duration.ofMillis(500 + random.nextInt(5_000));
         return ReplicaOptions.builder()
                 .servesClients(true)
+                .haltOnDivergence(true)
                 .requestTimeout(requestTimeout)
                 // Half of the groups sleep in each short pause of the clients.
                 .sleepAfter(

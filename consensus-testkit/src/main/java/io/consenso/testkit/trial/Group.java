@@ -18,6 +18,7 @@ import io.consenso.testkit.engine.ObservedEngines;
 import io.consenso.testkit.engine.Observers;
 import io.consenso.testkit.engine.UnsyncedBytes;
 import io.consenso.testkit.faults.Faults;
+import io.consenso.testkit.history.History;
 import io.consenso.testkit.simulation.MemberSetup;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -52,6 +53,10 @@ final class Group<S extends ReplicatedState> {
     private final Application application;
     private final Consumer<AssertionError> finding;
     private final AgreementCheck agreement;
+    private final Machines<S> kind;
+    private final CheckedMachine.Checks<S> checks;
+    private final StateDisks disks;
+    private final Divergences divergences;
     private final VersionCheck versions;
     private final Costs costs;
     private final EngineObserver<?> observer;
@@ -67,14 +72,25 @@ final class Group<S extends ReplicatedState> {
         SimulatedCluster<ReplicatedState> of(EngineFactory<?> engine, Function<PeerId, ReplicatedState> machines);
     }
 
-    Group(Trial<S> trial, Nodes nodes, Environment environment, Load load, Costs costs, NewCluster newCluster) {
-        this.costs = costs;
+    Group(
+            Trial<S> trial,
+            Machines<S> kind,
+            Nodes nodes,
+            Environment environment,
+            Load load,
+            History history,
+            NewCluster newCluster) {
+        this.kind = kind;
+        costs = new Costs(() -> history.open().size());
         this.trial = trial;
         this.environment = environment;
         simulation = nodes.simulation();
         application = nodes.application();
         finding = nodes.verdict()::found;
         agreement = new AgreementCheck(finding);
+        checks = new CheckedMachine.Checks<>(
+                agreement, new EffectsCheck(history, finding), trial::digest, environment.state(), application);
+        divergences = new Divergences(finding);
         versions = new VersionCheck(finding);
         cluster = newCluster
                 .of(trial.engine(environment.limits()), this::newMachine)
@@ -89,8 +105,10 @@ final class Group<S extends ReplicatedState> {
                                 ? EnumSet.allOf(MemberSetup.Kind.class)
                                 : EnumSet.of(MemberSetup.Kind.AGREED))
                 .listener(Listener::new)
+                .listener(divergences::listener)
                 .listener(application::listener)
                 .host((node, host) -> application.host(host));
+        disks = new StateDisks(nodes, kind, simulation.random("state disks/" + cluster.name()));
         observer = observer();
         cluster.engine(peer -> observed(trial.engine(environment.limits(setup(peer))), peer));
         trial.equip(cluster);
@@ -118,6 +136,22 @@ final class Group<S extends ReplicatedState> {
         return agreement;
     }
 
+    EffectsCheck effects() {
+        return checks.effects();
+    }
+
+    Costs costs() {
+        return costs;
+    }
+
+    StateDisks disks() {
+        return disks;
+    }
+
+    Divergences divergences() {
+        return divergences;
+    }
+
     CheckedMachine<S> machine(PeerId peer) {
         return Objects.requireNonNull(machines.get(peer), "a machine that has not started");
     }
@@ -137,7 +171,7 @@ final class Group<S extends ReplicatedState> {
                 DurableLogs.ofRuntime(peer -> cluster.node(peer).disk().durable(cluster.name()));
         List<EngineObserver<M>> observers = new ArrayList<>();
         observers.add(new EngineInvariants<M>(durable).quorum(trial.quorum()));
-        if (trial.isActive()) {
+        if (kind.isActive()) {
             // In other styles, entries contain replies of any length.
             observers.add(new UnsyncedBytes<>(environment.unsyncedBytesEver()));
         }
@@ -161,14 +195,11 @@ final class Group<S extends ReplicatedState> {
     }
 
     private ReplicatedState newMachine(PeerId peer) {
+        StateDisks.Disk disk = disks.start(cluster.node(peer), cluster.name());
+        S state = kind.factory().apply(disk::ownDirectory);
+        disk.onFailure(() -> trial.diskFails(state));
         CheckedMachine<S> machine = new CheckedMachine<>(
-                peer,
-                trial.newMachine(),
-                agreement,
-                trial::digest,
-                environment.state(),
-                application::captures,
-                version -> versions.raised(peer, version, membersWithCommands(peer)));
+                peer, state, checks, disk, version -> versions.raised(peer, version, membersWithCommands(peer)));
         versions.started(peer, version(peer));
         machines.put(peer, machine);
         return machine.asReplicated();
@@ -185,11 +216,15 @@ final class Group<S extends ReplicatedState> {
     }
 
     /**
-     * Returns whether a replica may halt: its disk has failed or is damaged, it could not hand over a task, or it has an
-     * old build and no vote.
+     * Returns whether a replica may halt: its disk has failed or is damaged, it could not hand over a task, it has an
+     * old build and no vote, or the trial has corrupted it.
      */
     private boolean mayHalt(PeerId peer, Throwable cause) {
-        if (cause instanceof OutOfMemoryError && application.timesOutOfThreads() > 0) {
+        if (divergences.isCorrupted(peer)) {
+            return true;
+        }
+        if ((cause instanceof OutOfMemoryError && application.timesOutOfThreads() > 0)
+                || disks.hasHalted(peer, cause)) {
             simulation.after(OPERATOR_INTERVAL, () -> restart(peer));
             return true;
         }

@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 /** A group with its clients, and the checks that every group of a run must pass. */
 final class GroupChecks<S extends ReplicatedState> {
     private final Trial<S> trial;
+    private final Machines<S> machines;
     private final Simulation simulation;
     private final Verdict verdict;
     private final Environment environment;
@@ -32,18 +33,29 @@ final class GroupChecks<S extends ReplicatedState> {
     private long settledAt;
 
     /** Creates the group and its clients. */
-    GroupChecks(Trial<S> trial, Nodes nodes, Environment environment, Load load, Group.NewCluster newCluster) {
+    GroupChecks(
+            Trial<S> trial,
+            Machines<S> machines,
+            Nodes nodes,
+            Environment environment,
+            Load load,
+            Group.NewCluster newCluster) {
         this.trial = trial;
+        this.machines = machines;
         this.environment = environment;
         simulation = nodes.simulation();
         verdict = nodes.verdict();
         slowdown = environment.slowdown(nodes.groups());
         history = new History(simulation::now);
-        costs = new Costs(() -> history.open().size());
-        group = new Group<>(trial, nodes, environment, load, costs, newCluster);
+        group = new Group<>(trial, machines, nodes, environment, load, history, newCluster);
+        costs = group.costs();
         cluster = group.cluster();
         clients =
                 new Clients(cluster, history, trial.workload(), environment, load, nodes.application(), nodes.remote());
+    }
+
+    Machines<S> machines() {
+        return machines;
     }
 
     Group<S> group() {
@@ -168,6 +180,14 @@ final class GroupChecks<S extends ReplicatedState> {
     /** All replicas run and have applied the same commands. */
     void converges() {
         cluster.awaitConverged(timeToCatchUp());
+        if (machines.hasEffects()) {
+            // A timer may just have fired.
+            verdict.passUntil(
+                    () -> cluster.peersWithData().stream()
+                            .allMatch(peer -> group.machine(peer).applied()
+                                    == group.agreement().size()),
+                    timeToCatchUp());
+        }
         for (PeerId peer : cluster.peersWithData()) {
             int applied = group.machine(peer).applied();
             require(
@@ -183,7 +203,7 @@ final class GroupChecks<S extends ReplicatedState> {
      * replication styles the log contains updates or decisions instead of commands.
      */
     void requireLittleLogging() {
-        if (environment.links().inOrder() && trial.isActive()) {
+        if (environment.links().inOrder() && machines.isActive()) {
             requireNone(costs.excessLogging(environment.replicas(), history.operations(), maySessionsExpire()));
         }
     }
@@ -203,8 +223,9 @@ final class GroupChecks<S extends ReplicatedState> {
     }
 
     void requireRightHistory() {
-        new HistoryCheck(history, group.agreement())
-                .require(trial.newModel(operation -> group.agreement().appliedAs(operation.id())));
+        HistoryCheck check = new HistoryCheck(history, group.agreement());
+        check.requireExactlyOnce();
+        trial.requireLinearizable(check, machines, group.effects());
     }
 
     void require(boolean condition, String what) {

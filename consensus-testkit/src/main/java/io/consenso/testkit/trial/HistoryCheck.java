@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /** Compares the results that clients received with the commands that replicas applied. */
 record HistoryCheck(History history, AgreementCheck agreement) {
-    void require(Optional<? extends Model<?>> model) {
+    void requireExactlyOnce() {
         for (Operation operation : history.operations()) {
             int times = agreement.timesApplied(operation.id());
             if (operation.kind() == Operation.Kind.COMMAND && !isPossible(operation, times)) {
@@ -22,11 +22,32 @@ record HistoryCheck(History history, AgreementCheck agreement) {
                         "applied " + times + " times: operation " + operation.id() + " of " + operation);
             }
         }
-        model.ifPresent(this::requireLinearizable);
     }
 
     /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
-    private <T> void requireLinearizable(Model<T> model) {
+    void requireLinearizable(Model<?> model) {
+        if (unexplained(model).isPresent()) {
+            Linearizability.check(history, model).requireLinearizable();
+        }
+    }
+
+    /** Uses the state machine itself as the model. Other orders are tried only with one that is cheap to copy. */
+    void requireLinearizable(Machines<?> machines, EffectsCheck effects) {
+        Optional<Operation> unexplained;
+        try (ReplayedMachine model = new ReplayedMachine(machines, agreement, effects)) {
+            unexplained = unexplained(model);
+        }
+        if (unexplained.isPresent() && machines.arePlain()) {
+            Model<?> copied = Model.ofApplied(machines::createPlain, operation -> agreement.appliedAs(operation.id()));
+            Linearizability.check(history, copied).requireLinearizable();
+        } else if (unexplained.isPresent()) {
+            throw new AssertionError(
+                    "not linearizable: one state machine that applies the log does not explain operation "
+                            + unexplained.get().id() + " of " + unexplained.get());
+        }
+    }
+
+    private <T> Optional<Operation> unexplained(Model<T> model) {
         Map<String, List<Operation>> objects = new TreeMap<>();
         boolean isOne = history.operations().stream()
                 .anyMatch(operation -> operation.key().isEmpty());
@@ -34,11 +55,13 @@ record HistoryCheck(History history, AgreementCheck agreement) {
             objects.computeIfAbsent(isOne ? "" : operation.key(), key -> new ArrayList<>())
                     .add(operation);
         }
-        boolean isExplained = objects.values().stream()
-                .allMatch(operations -> new AppliedOrder<>(model, agreement).explains(operations));
-        if (!isExplained) {
-            Linearizability.check(history, model).requireLinearizable();
+        for (List<Operation> operations : objects.values()) {
+            Optional<Operation> unexplained = new AppliedOrder<>(model, agreement, operations).unexplained();
+            if (unexplained.isPresent()) {
+                return unexplained;
+            }
         }
+        return Optional.empty();
     }
 
     /** Returns whether the result fits. A command is not applied if {@code decide} or {@code execute} throws. */

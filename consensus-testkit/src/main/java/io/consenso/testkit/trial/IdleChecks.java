@@ -37,8 +37,8 @@ final class IdleChecks<S extends ReplicatedState> {
         cluster = first.cluster();
     }
 
-    /** An idle group elects no leader and sends few messages. */
-    void rests() {
+    /** An idle group elects no leader and sends few messages. Its timers fire, and its subscribers catch up. */
+    void rests(List<FeedChecks> feeds) {
         long electionsBefore = elections();
         long eventsBefore = simulation.eventsFired();
         Duration rest = first.timeouts(20);
@@ -47,6 +47,7 @@ final class IdleChecks<S extends ReplicatedState> {
         long events = simulation.eventsFired() - eventsBefore;
         long allowed = IDLE_EVENTS_PER_SECOND * environment.replicas() * groups.size() * rest.toSeconds();
         first.require(events <= allowed, "an idle group had " + events + " events within " + rest);
+        feeds.forEach(FeedChecks::catchUp);
         requireShortLog();
     }
 
@@ -88,8 +89,10 @@ final class IdleChecks<S extends ReplicatedState> {
             return false;
         }
         Log log = cluster.node(peer).storage().log(Group.NAME);
-        // A witness learns late what is committed, so its snapshot may end before the last entries.
-        long end = cluster.isWitness(peer) ? cluster.status(peer).snapshotIndex() : log.lastIndex();
+        // A witness learns late what is committed, so its snapshot may end before the last entries. Timers add entries.
+        long end = cluster.isWitness(peer) || first.machines().hasEffects()
+                ? cluster.status(peer).snapshotIndex()
+                : log.lastIndex();
         return end - log.floor().index() > environment.options().trailingEntries() + 2;
     }
 }

@@ -9,10 +9,12 @@ import java.util.Optional;
  * What all groups of a run share.
  *
  * @param groups the number of groups on each node
+ * @param mayFailWrites whether the faults of the trial include failed writes
  */
 record Nodes(
         Simulation simulation,
         int groups,
+        boolean mayFailWrites,
         Verdict verdict,
         Application application,
         LibraryVersions library,

@@ -222,7 +222,10 @@ final class RecoveryChecks<S extends ReplicatedState> {
         Optional<PeerId> follower = cluster.peersWithData().stream()
                 .filter(peer -> !peer.equals(leader))
                 .findFirst();
-        if (follower.isEmpty() || !trial.isActive() || first.maySessionsExpire() || environment.hasLongReplies()) {
+        if (follower.isEmpty()
+                || !first.machines().isActive()
+                || first.maySessionsExpire()
+                || environment.hasLongReplies()) {
             return;
         }
         first.serves(follower.get(), false);

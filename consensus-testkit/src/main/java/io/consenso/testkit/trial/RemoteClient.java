@@ -4,6 +4,7 @@ package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.runtime.ReplicaOptions;
@@ -14,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -53,6 +56,14 @@ final class RemoteClient {
 
     CompletableFuture<Bytes> query(String group, Bytes query) {
         return node.call(() -> client(group).query(query));
+    }
+
+    <T> CompletableFuture<T> administer(String group, Function<Admin, CompletableFuture<T>> request) {
+        return node.call(() -> request.apply(client(group).admin()));
+    }
+
+    Subscriber.Contact contact(String group) {
+        return new Subscriber.Contact(node, () -> Optional.of(client(group)));
     }
 
     private Client client(String group) {

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private static final long FRAMES_PER_SECOND = 2_000;
 
     private final Trial<S> trial;
+    private final Machines<S> machines;
     private final Environment environment;
     private final FaultSchedule schedule;
     private final boolean changesMembers;
@@ -57,7 +60,8 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         this.trial = trial;
         simulation = new Simulation(seed, trace);
         verdict = new Verdict(simulation);
-        Environment drawn = trial.environment(simulation.random("environment"));
+        machines = trial.machines(simulation.random("machines"));
+        Environment drawn = trial.environment(simulation.random("environment"), machines);
         FaultOptions options = trial.faults(drawn.replicas(), simulation.random("fault limits"));
         schedule = given.orElseGet(
                 () -> FaultSchedule.draw(simulation.random("faults"), options, drawn.replicas(), trial.faultyFor()));
@@ -67,29 +71,32 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         environment = count > 1 && random.nextInt(4) > 0 ? drawn.withSlowClocks() : drawn;
         changesMembers = mayChange && (random.nextBoolean() || count > 1 || trial.hasWitness() || letsNodesLeave());
         traffic = new Traffic(simulation::now, environment.links().delayMin().multipliedBy(2));
-        nodes = nodes(count);
+        nodes = nodes(count, options);
         Load load = environment.hasLongReplies()
                 ? Load.BURSTS
                 : Load.draw(simulation.random("load"), environment.clients());
         first = new GroupChecks<>(
                 trial,
+                machines,
                 nodes,
                 environment,
                 load,
-                (engine, machines) -> SimulatedCluster.ofEach(simulation, engine, drawn.replicas(), machines));
+                (engine, each) -> SimulatedCluster.ofEach(simulation, engine, drawn.replicas(), each));
         cluster = first.cluster();
         groups.add(first);
         for (int number = 2; number <= count; number++) {
             String name = "group" + number;
             groups.add(new GroupChecks<>(
                     trial,
+                    machines,
                     nodes,
                     environment.ofFurtherGroup(random),
                     Load.LIGHT,
-                    (engine, machines) -> cluster.furtherGroup(name, engine, machines)));
+                    (engine, each) -> cluster.furtherGroup(name, engine, each)));
         }
         budgets = new BudgetCheck(
                 trial,
+                machines.isActive(),
                 nodes,
                 environment,
                 groups.stream().map(GroupChecks::cluster).toList());
@@ -99,12 +106,13 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         return schedule.faults().stream().anyMatch(fault -> fault.kind() == FaultKind.LEAVE);
     }
 
-    private Nodes nodes(int groupsOnEach) {
+    private Nodes nodes(int groupsOnEach, FaultOptions options) {
         boolean hasRemote =
                 environment.clients() > 1 && simulation.random("remote").nextBoolean();
         return new Nodes(
                 simulation,
                 groupsOnEach,
+                options.kinds().contains(FaultKind.FAILED_WRITE),
                 verdict,
                 new Application(simulation, verdict::found),
                 new LibraryVersions(simulation, environment),
@@ -126,12 +134,28 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         } catch (RuntimeException | AssertionError e) {
             Throwable cause = verdict.finding().isPresent() ? verdict.finding().get() : e;
             simulation.trace().failure(String.valueOf(cause.getMessage()));
-            throw new FailedRun(schedule, cause);
+            throw new FailedRun(schedule, withHints(cause));
         }
+    }
+
+    /** Adds the mistakes with files that may have caused a failure. */
+    private Throwable withHints(Throwable cause) {
+        String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        String hints = groups.stream()
+                .flatMap(group -> group.group().disks().hints(message).stream())
+                .distinct()
+                .map(hint -> System.lineSeparator() + "possible cause: " + hint)
+                .collect(Collectors.joining());
+        return hints.isEmpty() ? cause : new AssertionError(message + hints, cause);
     }
 
     private TrialReport live() {
         start();
+        List<FeedChecks> feeds = machines.hasEffects()
+                ? groups.stream()
+                        .map(group -> new FeedChecks(nodes, group, environment))
+                        .toList()
+                : List.of();
         groups.forEach(group -> watchTraffic(group.cluster().name(), 0));
         groups.forEach(GroupChecks::watchDeadlines);
         budgets.watch();
@@ -151,8 +175,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         groups.forEach(GroupChecks::requireLittleLogging);
         recovery.logsCommandsOnceAfterALoss(traffic);
         first.requireNone(traffic.excessRepetitions());
-        new IdleChecks<>(trial, environment, nodes, groups).rests();
+        new IdleChecks<>(trial, environment, nodes, groups).rests(feeds);
         budgets.requireIdle(first.timeToCatchUp());
+        new DigestChecks<>(trial, nodes, first).run();
         closes();
         budgets.requireEmpty();
         groups.forEach(GroupChecks::requireRightHistory);
@@ -225,6 +250,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                         .mapToLong(node -> node.incarnations() - 1)
                         .sum();
         return restarts
+                + groups.stream()
+                        .mapToLong(group -> group.group().disks().interruptions())
+                        .sum()
                 + (changesMembers ? 0 : faults().replacements())
                 + nodes.library().upgrades()
                 + nodes.application().timesOutOfThreads()
@@ -316,6 +344,14 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 "long replies",
                 environment.hasLongReplies() ? (long) first.group().agreement().size() : 0);
         effects.put("runs that exhaust a budget", budgets.wasExhausted() ? 1L : 0L);
+        for (GroupChecks<S> group : groups) {
+            effects.merge("timers fired", group.group().effects().timersFired(), Long::sum);
+            effects.merge(
+                    "failed disks of state machines",
+                    (long) group.group().disks().failures(),
+                    Long::sum);
+        }
+        effects.put("runs with a state in files", machines.hasFiles() ? 1L : 0L);
         effects.put("replica sleeps", traffic.slept());
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) faults().wiped().size());

@@ -29,13 +29,12 @@ final class Tagged {
     }
 
     static Command untagged(Command command) {
+        return with(command, content(command.payload()));
+    }
+
+    static Command with(Command command, Bytes payload) {
         return new Command(
-                command.index(),
-                command.ordinal(),
-                command.timeMillis(),
-                command.seed(),
-                command.session(),
-                content(command.payload()));
+                command.index(), command.ordinal(), command.timeMillis(), command.seed(), command.session(), payload);
     }
 
     static Bytes update(Command request, Bytes update, Bytes reply) {

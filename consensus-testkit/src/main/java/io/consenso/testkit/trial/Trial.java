@@ -3,10 +3,10 @@
 package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
+import io.consenso.DiskState;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
-import io.consenso.StateMachine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -18,10 +18,10 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.Model;
-import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trace.Trace;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +75,7 @@ import java.util.stream.Stream;
  */
 public final class Trial<S extends ReplicatedState> {
     private final EngineFactory<?> engine;
-    private final Supplier<S> machine;
+    private final Function<RandomGenerator, Function<Supplier<Path>, S>> machines;
     private final Map<String, Consumer<S>> endings = new LinkedHashMap<>();
     private final Map<String, Consumer<S>> invariants = new LinkedHashMap<>();
     private List<Integer> replicas = List.of(3, 5);
@@ -83,7 +83,10 @@ public final class Trial<S extends ReplicatedState> {
     private boolean hasWitness;
     private List<Integer> clients = List.of(2, 4, 8);
     private Workload workload = Workload.commands(random -> Bytes.ofLong(random.nextLong()));
-    private Optional<Function<Function<Operation, Optional<Model.Applied>>, ? extends Model<?>>> model;
+    private Optional<Supplier<? extends Model<?>>> model = Optional.empty();
+    private boolean checksLinearizability = true;
+    private Consumer<? super S> onDiskFailure = state -> {};
+    private boolean comparesWholeStates;
     private UnaryOperator<FaultOptions> faults = UnaryOperator.identity();
     private final List<Function<Function<PeerId, Log>, ? extends EngineObserver<?>>> observers = new ArrayList<>();
     private BiPredicate<Membership, Set<PeerId>> quorum = ProtocolInvariants.none()::isQuorum;
@@ -98,15 +101,60 @@ public final class Trial<S extends ReplicatedState> {
     private IntFunction<Optional<? extends EngineFactory<?>>> wrongEngine = voters -> Optional.empty();
     private ToLongFunction<? super S> digest = state -> 0;
 
-    private Trial(EngineFactory<?> engine, Supplier<S> machine) {
+    private Trial(EngineFactory<?> engine, Function<RandomGenerator, Function<Supplier<Path>, S>> machines) {
         this.engine = engine;
-        this.machine = machine;
-        model = Optional.of(applied -> Model.ofApplied(machine, applied));
+        this.machines = machines;
     }
 
-    /** Creates a trial of a state machine on an engine. The supplier returns a new state machine at each call. */
+    /**
+     * Creates a trial of a state machine on an engine. The supplier returns a new state machine at each call. One that is a
+     * {@link DiskState} or {@link AutoCloseable} is closed when its process ends, also by a crash.
+     */
     public static <S extends ReplicatedState> Trial<S> of(EngineFactory<?> engine, Supplier<S> machine) {
-        return new Trial<>(engine, machine);
+        return ofVarying(engine, random -> machine);
+    }
+
+    /**
+     * As {@link #of}, for a state machine that opens files of its own. The function gets a real directory. Each member keeps
+     * it across restarts, with all files, until it loses its disk. A {@link DiskState} does not need this.
+     */
+    public static <S extends ReplicatedState> Trial<S> inDirectory(EngineFactory<?> engine, Function<Path, S> machine) {
+        return new Trial<>(engine, random -> directory -> machine.apply(directory.get()));
+    }
+
+    /**
+     * As {@link #of}, but each run draws its own kind of state machine, for example with other settings. The function must
+     * depend on the generator only.
+     */
+    public static <S extends ReplicatedState> Trial<S> ofVarying(
+            EngineFactory<?> engine, Function<RandomGenerator, Supplier<S>> machines) {
+        return new Trial<>(engine, random -> {
+            Supplier<S> drawn = machines.apply(random);
+            return directory -> drawn.get();
+        });
+    }
+
+    /**
+     * Sets an action that runs when the disk of a state machine with files fails. The trial makes paths and open channels
+     * fail during one command, but not the files that native code holds open. Let the next write of such a state machine
+     * fail here.
+     */
+    public Trial<S> onDiskFailure(Consumer<? super S> failNextWrite) {
+        onDiskFailure = failNextWrite;
+        return this;
+    }
+
+    /**
+     * Lets the replicas compare their whole states at the end of some runs, as {@code consenso check} does. Equal states
+     * must write equal bytes.
+     */
+    public Trial<S> comparingWholeStates() {
+        comparesWholeStates = true;
+        return this;
+    }
+
+    boolean comparesWholeStates() {
+        return comparesWholeStates;
     }
 
     /** Sets the possible numbers of replicas; each run draws one. Default: 3 or 5. */
@@ -202,13 +250,14 @@ public final class Trial<S extends ReplicatedState> {
      * which applies one command at a time, with the time, seed and decision with which the group applied it.
      */
     public Trial<S> model(Supplier<? extends Model<?>> specification) {
-        model = Optional.of(applied -> specification.get());
+        model = Optional.of(specification);
+        checksLinearizability = true;
         return this;
     }
 
     /** Does not check that the history is linearizable. For replies that no specification can predict. */
     public Trial<S> withoutModel() {
-        model = Optional.empty();
+        checksLinearizability = false;
         return this;
     }
 
@@ -322,8 +371,9 @@ public final class Trial<S extends ReplicatedState> {
         }
     }
 
-    Environment environment(RandomGenerator random) {
-        return Environment.draw(random, replicas, clients, electionTimeout, engines.isPresent(), isActive());
+    Environment environment(RandomGenerator random, Machines<S> drawn) {
+        return Environment.draw(random, replicas, clients, electionTimeout, engines.isPresent(), drawn.isActive())
+                .fitTo(drawn, random);
     }
 
     EngineFactory<?> engine(EngineLimits limits) {
@@ -334,8 +384,12 @@ public final class Trial<S extends ReplicatedState> {
         return engines.isPresent();
     }
 
-    boolean isActive() {
-        return machine.get() instanceof StateMachine;
+    Machines<S> machines(RandomGenerator random) {
+        return Machines.of(machines.apply(random));
+    }
+
+    void diskFails(S state) {
+        onDiskFailure.accept(state);
     }
 
     Workload workload() {
@@ -379,9 +433,13 @@ public final class Trial<S extends ReplicatedState> {
         return faultyFor;
     }
 
-    /** Makes the specification of a run, given how the group applied each operation. */
-    Optional<Model<?>> newModel(Function<Operation, Optional<Model.Applied>> applied) {
-        return model.map(maker -> maker.apply(applied));
+    /** Checks a history against the specification, if there is one. */
+    void requireLinearizable(HistoryCheck history, Machines<?> drawn, EffectsCheck effects) {
+        if (checksLinearizability) {
+            model.ifPresentOrElse(
+                    maker -> history.requireLinearizable(maker.get()),
+                    () -> history.requireLinearizable(drawn, effects));
+        }
     }
 
     boolean replacesStorage() {
@@ -390,15 +448,12 @@ public final class Trial<S extends ReplicatedState> {
 
     void equip(SimulatedCluster<?> cluster) {
         wrongEngine.apply(cluster.peers().size()).ifPresent(cluster::wrongEngine);
+        cluster.closingMachines();
         storage.ifPresent(cluster::storage);
         transport.ifPresent(cluster::transport);
         if (hasWitness) {
             cluster.witnesses(cluster.peers().get(cluster.peers().size() - 1));
         }
-    }
-
-    S newMachine() {
-        return machine.get();
     }
 
     /** Runs the checks of the state and returns the value that replicas compare. */

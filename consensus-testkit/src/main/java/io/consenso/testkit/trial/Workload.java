@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
+import io.consenso.Schema;
 import io.consenso.testkit.machine.RegisterMachine;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -23,6 +24,11 @@ public interface Workload {
         return (random, client) -> Request.command("", command.apply(random));
     }
 
+    /** As {@link #commands(Function)}, with the commands of a {@link io.consenso.TypedStateMachine}. */
+    static <C> Workload commands(Schema<C, ?, ?, ?> schema, Function<RandomGenerator, ? extends C> command) {
+        return (random, client) -> Request.command("", schema, command.apply(random));
+    }
+
     /**
      * Returns a workload for a {@link RegisterMachine}: reads, writes, conditional writes, sums, and lists to which
      * each operation appends a unique tag. Lost, repeated and reordered commands are visible.
@@ -37,7 +43,7 @@ public interface Workload {
      * A request.
      *
      * @param key the object that it affects; requests with different keys must be independent and are checked
-     *     separately; {@code ""} if all requests depend on each other
+     *     separately; {@code ""} if all requests depend on each other. A timer has the key of the command that sets it
      * @param payload the command or query as the state machine receives it
      * @param isQuery whether it is a query
      */
@@ -50,6 +56,16 @@ public interface Workload {
         /** Returns a linearizable query for {@code StateMachine.query}. */
         public static Request query(String key, Bytes payload) {
             return new Request(key, payload, true);
+        }
+
+        /** Returns a typed command. */
+        public static <C> Request command(String key, Schema<C, ?, ?, ?> schema, C command) {
+            return command(key, schema.commands().encode(command));
+        }
+
+        /** Returns a typed, linearizable query. */
+        public static <Q> Request query(String key, Schema<?, Q, ?, ?> schema, Q query) {
+            return query(key, schema.queries().encode(query));
         }
     }
 }
