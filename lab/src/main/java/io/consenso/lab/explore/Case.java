@@ -9,9 +9,13 @@ import java.util.stream.Collectors;
 /**
  * Everything that determines one run.
  *
- * @param seed draws the delays and the timeouts. Its lowest two bits select the layout and the load
+ * @param seed draws the delays and the timeouts. Its lowest two bits select the layout and the load, and
+ *     {@link #FEATURED} the state machine
  */
 record Case(Subject subject, long seed, List<Fault> faults) {
+    /** The bit of the seed with which the state is on disk, and has views, timers and a feed. */
+    static final int FEATURED = 1 << 10;
+
     /** Throws {@link IllegalArgumentException} if a fault names a node that the script does not have. */
     Case {
         faults = faults.stream().sorted().toList();
@@ -44,6 +48,10 @@ record Case(Subject subject, long seed, List<Fault> faults) {
     /** Returns whether clients write in every phase. Otherwise the protocol goes through its short phases undisturbed. */
     boolean isBusy() {
         return (seed & 2) != 0;
+    }
+
+    boolean isFeatured() {
+        return (seed & FEATURED) != 0;
     }
 
     Case with(List<Fault> others) {

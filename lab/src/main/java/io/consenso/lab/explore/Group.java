@@ -48,6 +48,8 @@ final class Group {
             DiskOptions.ssd().withSync(Duration.ZERO, Duration.ZERO).withBytesPerSecond(Long.MAX_VALUE);
 
     private final Script script;
+    private final boolean isFeatured;
+    private final Map<PeerId, FeedReader> readers = new HashMap<>();
     private final SimulatedCluster<LedgerMachine> cluster;
     private final Consumer<String> events;
     private final Consumer<Violation> violations;
@@ -62,7 +64,9 @@ final class Group {
     private byte[] backup = {};
     private @Nullable RemoteProcess remote;
 
-    Group(Simulation simulation, Subject subject, Consumer<String> events, Consumer<Violation> violations) {
+    Group(Simulation simulation, Case explored, Consumer<String> events, Consumer<Violation> violations) {
+        Subject subject = explored.subject();
+        isFeatured = explored.isFeatured();
         this.script = subject.script();
         this.events = events;
         this.violations = violations;
@@ -91,13 +95,24 @@ final class Group {
     }
 
     private LedgerMachine machine(PeerId peer) {
-        return new LedgerMachine(peer, history(peer));
+        if (!isFeatured || cluster.isWitness(peer)) {
+            return new LedgerMachine(peer, history(peer));
+        }
+        readers.put(peer, new FeedReader(cluster, peer, violations));
+        return new FeaturedLedgerMachine(peer, history(peer));
+    }
+
+    /** Returns whether the subscriber on this replica has the event of the command at this position. */
+    boolean hasRead(PeerId peer, long position) {
+        FeedReader reader = readers.get(peer);
+        return reader == null || reader.last() >= position;
     }
 
     private ReplicaOptions options(PeerId peer) {
         ReplicaOptions.Builder options = ReplicaOptions.builder()
                 .requestTimeout(REQUEST_TIMEOUT)
                 .trailingEntries(0)
+                .haltOnDivergence(true)
                 .servesClients(script.has(Step.BackUp.class));
         if (script.has(Step.Idle.class)) {
             options.sleepAfter(SLEEP_AFTER);

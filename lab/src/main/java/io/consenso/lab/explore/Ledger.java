@@ -5,6 +5,7 @@ package io.consenso.lab.explore;
 import io.consenso.PeerId;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +20,7 @@ final class Ledger {
     private final Map<Long, Long> commandAt = new HashMap<>();
     private final Map<Long, Long> positionOf = new HashMap<>();
     private final Set<Long> refused = new HashSet<>();
+    private final Map<Long, Long> timers = new HashMap<>();
     private long seen;
 
     Ledger(Consumer<Violation> violations) {
@@ -72,6 +74,30 @@ final class Ledger {
     void refused(long command) {
         refused.add(command);
         checkRefusal(command);
+    }
+
+    /** Records that a replica has set a timer with this command. */
+    void scheduled(long command, long atMillis) {
+        timers.put(command, atMillis);
+    }
+
+    /** Checks the time at which a replica applies the command of a timer. One of a restored backup is unknown. */
+    void fires(PeerId peer, long command, long timeMillis) {
+        if (timeMillis < timers.getOrDefault(command, timeMillis)) {
+            violate(Violation.Promise.TIMERS, "timer " + command + " fires early on " + peer);
+        }
+    }
+
+    /** Returns the commands of the timers that have not fired. */
+    List<Long> unfired() {
+        return timers.keySet().stream()
+                .filter(command -> !isApplied(command))
+                .sorted()
+                .toList();
+    }
+
+    boolean isApplied(long command) {
+        return positionOf.containsKey(command);
     }
 
     private void checkRefusal(long command) {

@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Counts commands and reports each one to the ledger of its history. */
-final class LedgerMachine implements StateMachine {
+class LedgerMachine implements StateMachine {
     private final PeerId peer;
     private final History history;
     private long count;
@@ -44,6 +44,10 @@ final class LedgerMachine implements StateMachine {
     @Override
     public Bytes query(Bytes query) {
         return new Reply(history.number(), count).toBytes();
+    }
+
+    final long count() {
+        return count;
     }
 
     @Override

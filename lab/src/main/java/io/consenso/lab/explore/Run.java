@@ -79,7 +79,7 @@ final class Run {
         script = explored.subject().script();
         labels = TracedEngine.labels(explored.subject().engine());
         simulation.trace().labels(labels);
-        group = new Group(simulation, explored.subject(), this::onEvent, this::violate);
+        group = new Group(simulation, explored, this::onEvent, this::violate);
         injector = new Injector(group, explored.faults(), labels);
         clients = new Clients(group, explored.subject(), this::violate, this::onWritten);
         operator = new Operator(group, script.steps(), this::onEvent);
@@ -97,6 +97,9 @@ final class Run {
             await(() -> !phases.hasChangesLeft(), Duration.ofDays(1));
             endure();
             recover();
+            if (explored.isFeatured()) {
+                catchUp();
+            }
         } catch (SimulationFailure e) {
             violate(new Violation(Violation.Promise.NO_HALT, e.getMessage() + ": " + e.getCause()));
         }
@@ -175,6 +178,25 @@ final class Run {
                 fail(Violation.Promise.RECOVERY, silent + " do not serve after all faults have ended");
             }
         }
+    }
+
+    /** In a group that serves, the timers that are set by now fire, and the subscribers get what clients have seen. */
+    private void catchUp() {
+        List<PeerId> servers = availability.servers();
+        if (violation.isPresent() || servers.isEmpty() || !availability.isPromised(List.of())) {
+            return;
+        }
+        Ledger ledger = group.history().ledger();
+        List<Long> timers = ledger.unfired();
+        long seen = ledger.seen();
+        require(
+                Violation.Promise.TIMERS,
+                "some of the timers " + timers + " do not fire",
+                () -> timers.stream().allMatch(ledger::isApplied));
+        require(
+                Violation.Promise.FEED,
+                "a subscriber does not get event " + seen,
+                () -> availability.servers().stream().allMatch(peer -> group.hasRead(peer, seen)));
     }
 
     /** Returns whether the group has no majority without a replica that waits for its repair. */

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
  */
 final class Sample {
     private static final int MIXING_ROUNDS = 4;
+    private static final int CASES_PER_FEATURED = 6;
 
     private final Subject subject;
     private final Symmetry symmetry;
@@ -51,7 +52,9 @@ final class Sample {
             long number = shuffled(visited++);
             List<Fault> faults = family.faults().apply(number);
             int weight = symmetry.weight(faults);
-            Case next = new Case(subject, new SplittableRandom(key + number).nextInt(1000), faults);
+            SplittableRandom random = new SplittableRandom(key + number);
+            int seed = random.nextInt(1000) + (random.nextInt(CASES_PER_FEATURED) == 0 ? Case.FEATURED : 0);
+            Case next = new Case(subject, seed, faults);
             if (weight > 0 && !subject.script().isFormedAgainBy(next.hitBy(Condition.Kind.EMPTY))) {
                 run++;
                 covered += weight;

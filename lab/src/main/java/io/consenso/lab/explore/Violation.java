@@ -13,6 +13,10 @@ record Violation(Promise promise, String details) {
         EXACTLY_ONCE,
         /** A client never continues with a restored backup as if nothing had happened. */
         ONE_HISTORY,
+        /** A timer fires, but not before its time. */
+        TIMERS,
+        /** A subscriber gets every event once and in order. */
+        FEED,
         NO_HALT,
         /** The group serves while faults leave a connected majority. */
         AVAILABILITY,

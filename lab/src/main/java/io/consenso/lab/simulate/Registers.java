@@ -4,11 +4,14 @@ package io.consenso.lab.simulate;
 
 import io.consenso.ReplicatedState;
 import io.consenso.testkit.machine.DecidingRegisterMachine;
+import io.consenso.testkit.machine.FeaturedRegisters;
 import io.consenso.testkit.machine.PrimaryRegisterMachine;
 import io.consenso.testkit.machine.RegisterMachine;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /** The replicated registers of a trial: one state machine for each style of replication. */
@@ -26,6 +29,13 @@ enum Registers {
             case SEMI_ACTIVE -> new DecidingRegisterMachine();
             case PASSIVE -> new PrimaryRegisterMachine();
         };
+    }
+
+    /** Draws the state machine of a run. In this percentage of the runs it may have files, views and effects. */
+    Supplier<ReplicatedState> draw(RandomGenerator random, int featuredPercent) {
+        boolean isFeatured = random.nextInt(100) < featuredPercent;
+        FeaturedRegisters.Features features = FeaturedRegisters.Features.draw(random);
+        return isFeatured ? () -> FeaturedRegisters.of(empty(), features) : this::empty;
     }
 
     /** Returns the name of the style as used on the command line. */

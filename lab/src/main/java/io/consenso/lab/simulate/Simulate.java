@@ -50,6 +50,7 @@ public final class Simulate implements Callable<Integer> {
     private static final long PROGRESS_NANOS = Duration.ofSeconds(15).toNanos();
     private static final long STOP_SECONDS_MAX = 20;
     private static final long SEEDS = 100;
+    private static final int FEATURED = 20;
     private static final long FRESH_MAX = 1L << 40;
     private static final String COVERAGE = "--coverage";
     private static final Pattern WORD = Pattern.compile("(?:[^\\s']|'[^']*')+");
@@ -112,6 +113,12 @@ public final class Simulate implements Callable<Integer> {
 
     @Option(names = "--groups", description = "How many groups share the nodes; by default mostly 1, else 2, 3 or 5.")
     private Integer groups;
+
+    @Option(
+            names = "--featured",
+            paramLabel = "PERCENT",
+            description = "In how many of 100 runs the registers draw files, views, timers and a feed; 20 by default.")
+    private int featured = FEATURED;
 
     @Option(names = "--witness", description = "The last replica of each group is a witness.")
     private boolean witness;
@@ -273,12 +280,16 @@ public final class Simulate implements Callable<Integer> {
     private Trial<?> trial(TestSubject subject, Set<FaultKind> faults) {
         Protocol protocol = subject.protocol();
         Registers registers = subject.registers();
-        Trial<ReplicatedState> trial = TrialContract.trial(engine(protocol), registers::empty)
+        TestedEngine<?> tested = engine(protocol);
+        Trial<ReplicatedState> trial = TrialContract.configured(
+                        tested, Trial.ofVarying(tested.factory(), random -> registers.draw(random, featured)))
+                .comparingWholeStates()
                 .faults(options -> faults.isEmpty() ? options : options.withKinds(faults))
                 .faultyFor(Duration.ofSeconds(faultySeconds))
                 .replayedBy("lab/simulate --engine=" + protocol.word()
                         + (registers == Registers.ACTIVE ? "" : " --style=" + registers.word())
                         + " --faulty-seconds=" + faultySeconds
+                        + (featured == FEATURED ? "" : " --featured=" + featured)
                         + (replicas == null ? "" : " --replicas=" + replicas)
                         + (groups == null ? "" : " --groups=" + groups)
                         + (kinds.isEmpty() ? "" : " --faults=" + String.join(",", kinds))

@@ -24,6 +24,7 @@ public final class MutantSearch {
     private static final String REPLICA_TESTS = "io.consenso.lab.replica";
 
     private final Class<? extends TestedEngine<?>> engine;
+    private final Class<? extends SeedProbe> trial;
     private final MutantLoader loader;
     private final ClassLoader unchanged;
     private final boolean isRandomAlone;
@@ -53,6 +54,15 @@ public final class MutantSearch {
      *     package of the engine's class or in that of the replica tests
      */
     public MutantSearch(Class<? extends TestedEngine<?>> engine, MutantLoader loader, boolean isRandomAlone) {
+        this(engine, TrialProbe.class, loader, isRandomAlone);
+    }
+
+    MutantSearch(
+            Class<? extends TestedEngine<?>> engine,
+            Class<? extends SeedProbe> trial,
+            MutantLoader loader,
+            boolean isRandomAlone) {
+        this.trial = trial;
         this.engine = engine;
         this.loader = loader;
         unchanged = loader.loadUnchanged();
@@ -125,7 +135,7 @@ public final class MutantSearch {
     }
 
     private String wholeReplicas(ClassLoader classes, long seed) {
-        return MutantLoader.namesake(classes, TrialProbe.class).apply(SeedProbe.question(engine, seed));
+        return MutantLoader.namesake(classes, trial).apply(SeedProbe.question(engine, seed));
     }
 
     /** Throws {@link IllegalStateException} if this directed scenario does not exist. */

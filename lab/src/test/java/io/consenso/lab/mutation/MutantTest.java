@@ -40,18 +40,25 @@ abstract class MutantTest {
 
     private final Class<? extends TestedEngine<?>> engine;
     private final List<Mutant> mutants;
+    private final Class<? extends SeedProbe> trial;
 
     /**
      * @param engine the tested engine; must have a constructor without arguments
      * @param mutants the planted bugs
      */
     MutantTest(Class<? extends TestedEngine<?>> engine, List<Mutant> mutants) {
+        this(engine, mutants, TrialProbe.class);
+    }
+
+    /** @param trial runs whole replicas with a seed */
+    MutantTest(Class<? extends TestedEngine<?>> engine, List<Mutant> mutants, Class<? extends SeedProbe> trial) {
+        this.trial = trial;
         this.engine = engine;
         this.mutants = mutants;
     }
 
     private MutantSearch search() {
-        return new MutantSearch(engine, MutantLoader.of(SOURCES), RANDOM_ALONE);
+        return new MutantSearch(engine, trial, MutantLoader.of(SOURCES), RANDOM_ALONE);
     }
 
     @Tag("long")

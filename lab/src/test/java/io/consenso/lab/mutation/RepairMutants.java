@@ -21,8 +21,8 @@ final class RepairMutants {
                         "damaged-replica-answers-queries",
                         "A replica without its state answers no query.",
                         "runtime/ApplyLane",
-                        "private void serveGranted() { if (!isPaused) {",
-                        "private void serveGranted() { if (lane != null) {",
+                        "if (!isPaused && !isRestoreWaiting) {",
+                        "if (!isRestoreWaiting) {",
                         "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
                 mutant(
                         "snapshot-ends-at-the-damage",

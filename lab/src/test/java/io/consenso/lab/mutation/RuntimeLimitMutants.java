@@ -206,7 +206,7 @@ final class RuntimeLimitMutants {
                         "thread-state-reaches-the-next-command",
                         "A call of the state machine sees nothing that an earlier one has left on the thread.",
                         "SurroundedState",
-                        "return surroundings.call(() -> state.apply(command));",
+                        "return call(() -> state.apply(command));",
                         "return state.apply(command);",
                         "ReplicaSurroundingsTest#aCommandLeavesNothingBehindForTheNextOneOfItsEntry"),
                 mutant(

@@ -1,0 +1,164 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Bugs in timers, the feed, views and digests. {@link FeatureProbe} finds them. */
+final class FeatureMutants {
+    private FeatureMutants() {}
+
+    static List<Mutant> all() {
+        return Stream.of(timers(), feed(), views(), digests())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
+        return new Mutant(name, rule, "io/consenso/runtime/" + type + ".java", original, replacement);
+    }
+
+    private static List<Mutant> timers() {
+        return List.of(
+                mutant(
+                        "timer-fires-early",
+                        "A timer fires only when the log time has reached it.",
+                        "Timers",
+                        "first.atMillis() <= timeMillis",
+                        "first.atMillis() <= timeMillis + 20"),
+                mutant(
+                        "timer-fires-late",
+                        "A timer fires in the first entry that has its time.",
+                        "Timers",
+                        "first.atMillis() <= timeMillis",
+                        "first.atMillis() + 20 <= timeMillis"),
+                mutant(
+                        "replaced-timer-fires",
+                        "A timer that was replaced does not fire.",
+                        "Timers",
+                        "byTime.remove(former);",
+                        "if (timer == null) { byTime.remove(former); }"),
+                mutant(
+                        "timers-not-in-snapshots",
+                        "A snapshot contains the timers.",
+                        "CommandEffects",
+                        "header.addAllTimers(timers.capture())",
+                        "header"),
+                mutant(
+                        "old-timers-survive-an-installation",
+                        "A snapshot replaces all timers.",
+                        "Timers",
+                        "byName.clear(); byTime.clear();",
+                        ""),
+                mutant(
+                        "timer-of-a-rejected-command-stays",
+                        "The timers of a command that throws are discarded.",
+                        "CommandEffects",
+                        "undo.forEach(Runnable::run);",
+                        ""),
+                mutant(
+                        "idle-leader-forgets-its-timers",
+                        "An idle leader appends an entry for a timer.",
+                        "TimerAlarm",
+                        "return due != Long.MAX_VALUE && due <= host.wallMillis();",
+                        "return false;"));
+    }
+
+    private static List<Mutant> feed() {
+        return List.of(
+                mutant(
+                        "events-of-a-rejected-command-stay",
+                        "The events of a command that throws are discarded.",
+                        "CommandEffects",
+                        "} else if (!events.isEmpty()) {",
+                        "} if (!events.isEmpty()) {"),
+                mutant(
+                        "events-of-an-entry-share-positions",
+                        "Each event of an entry has its own position.",
+                        "CommandEffects",
+                        "eventCount += events.size();",
+                        ""),
+                mutant(
+                        "lost-events-skipped",
+                        "A subscriber is told of events that are no longer kept.",
+                        "Feed",
+                        "isForeign || from.isBefore(keptFrom)",
+                        "isForeign"),
+                mutant(
+                        "loss-forgotten-by-a-snapshot",
+                        "A snapshot says where its events begin.",
+                        "KeptEvents",
+                        "Place.of(Place.decode(feed.getKeptFrom()))",
+                        "Place.after(0)"),
+                mutant(
+                        "events-not-in-snapshots",
+                        "A snapshot contains the recent events.",
+                        "CommandEffects",
+                        ".setFeed(feed.capture())",
+                        ""),
+                mutant(
+                        "events-beyond-the-demand",
+                        "A subscriber gets only the events that it has requested.",
+                        "FeedSubscription",
+                        "demand.decrementAndGet();",
+                        ""),
+                mutant(
+                        "page-read-again",
+                        "A subscription continues after its last page.",
+                        "FeedSubscription",
+                        "nextPage = page.next();",
+                        ""));
+    }
+
+    private static List<Mutant> views() {
+        return List.of(
+                mutant(
+                        "old-view-answers",
+                        "A query gets a view of the current state.",
+                        "ApplyLane",
+                        "features.outdateViews(); long start",
+                        "long start"),
+                mutant(
+                        "view-released-in-use",
+                        "A view is released after its last query.",
+                        "Views",
+                        "users.decrementAndGet() == 0",
+                        "users.decrementAndGet() <= 1"),
+                mutant(
+                        "restore-under-a-view",
+                        "A snapshot is installed only when no view is open.",
+                        "Views",
+                        "if (open > 0) { afterLast",
+                        "if (open < 0) { afterLast"));
+    }
+
+    private static List<Mutant> digests() {
+        return List.of(
+                mutant("replies-not-digested", "The digest covers the replies.", "Applier", "digest.add(reply);", ""),
+                mutant(
+                        "digest-not-in-snapshots",
+                        "A restored replica continues the digest of the snapshot.",
+                        "RunningDigest",
+                        "value = stored.orElse(0);",
+                        "value = 0;"),
+                mutant(
+                        "last-difference-named",
+                        "The first entry that differs is named.",
+                        "DigestVote",
+                        "digests.firstDifference(other).orElseThrow()",
+                        "index"),
+                mutant(
+                        "odd-replica-goes-on",
+                        "An outvoted replica halts.",
+                        "DivergenceSearch",
+                        "if (halts && divergence.isOutvoted()",
+                        "if (!halts && divergence.isOutvoted()"),
+                mutant(
+                        "whole-states-not-compared",
+                        "A check compares the digests of the whole states.",
+                        "StateCheck",
+                        "ByteBuffer.wrap(value).getInt()",
+                        "0"));
+    }
+}
