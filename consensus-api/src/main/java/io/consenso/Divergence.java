@@ -17,7 +17,9 @@ public record Divergence(PeerId replica, long index, boolean isFirst, boolean is
     /** Returns a sentence for an operator. */
     @Override
     public String toString() {
-        return (isOfState ? "the state of " : "the results of ") + replica + (isOfState ? " differs" : " differ")
+        return (isOfState ? "the state of " : "the results of ")
+                + replica
+                + (isOfState ? " differs" : " differ")
                 + (isOutvoted ? " from the majority" : " from this replica, and neither has a majority,")
                 + (isFirst ? " from entry " + index + " on" : " at entry " + index + " or before");
     }

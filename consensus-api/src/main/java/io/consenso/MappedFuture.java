@@ -15,7 +15,8 @@ public final class MappedFuture {
      * Returns a future with the converted result. Unlike that of {@code thenApply}, it fails without a wrapper around the
      * exception, and cancelling it cancels the request.
      */
-    public static <A, B> CompletableFuture<B> of(CompletableFuture<A> request, Function<? super A, ? extends B> convert) {
+    public static <A, B> CompletableFuture<B> of(
+            CompletableFuture<A> request, Function<? super A, ? extends B> convert) {
         CompletableFuture<B> converted = new CompletableFuture<>();
         var unused = request.whenComplete((value, failure) -> {
             if (failure != null) {

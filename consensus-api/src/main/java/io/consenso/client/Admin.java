@@ -138,7 +138,9 @@ public final class Admin {
                 ClientRequest.newBuilder().setStatus(true),
                 routes -> routes.member(member),
                 timeout,
-                answer -> answer.reply().getStatus().getDivergencesList().stream().map(DivergenceCodec::decode).toList());
+                answer -> answer.reply().getStatus().getDivergencesList().stream()
+                        .map(DivergenceCodec::decode)
+                        .toList());
     }
 
     /**
@@ -147,17 +149,21 @@ public final class Admin {
      */
     public CompletableFuture<Long> check() {
         return client.call(
-                ClientRequest.newBuilder().setCheck(true), Routes::leader, timeout, answer -> answer.reply().getCheck().getIndex());
+                ClientRequest.newBuilder().setCheck(true),
+                Routes::leader,
+                timeout,
+                answer -> answer.reply().getCheck().getIndex());
     }
 
     /** Returns how far a member is with the check at this entry. Ask again until it has a digest or a problem. */
     public CompletableFuture<StateDigest> checked(PeerId member, long index) {
-        return client.call(ClientRequest.newBuilder().setChecked(index), routes -> routes.member(member), timeout, answer -> {
-            CheckReply reply = answer.reply().getCheck();
-            return new StateDigest(
-                    reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
-                    reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
-        });
+        return client.call(
+                ClientRequest.newBuilder().setChecked(index), routes -> routes.member(member), timeout, answer -> {
+                    CheckReply reply = answer.reply().getCheck();
+                    return new StateDigest(
+                            reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
+                            reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
+                });
     }
 
     /** Takes a snapshot on a member. Returns the index of the last entry in it. */

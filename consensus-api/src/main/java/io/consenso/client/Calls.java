@@ -253,9 +253,10 @@ final class Calls {
         return switch (failure.getKind()) {
             case UNAVAILABLE ->
                 new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
-            case REFUSED -> call.request.hasFeed()
-                    ? new ConsensusException.NotSupported("the member has no change feed: " + message)
-                    : new ConsensusException.ChangeRefused(message);
+            case REFUSED ->
+                call.request.hasFeed()
+                        ? new ConsensusException.NotSupported("the member has no change feed: " + message)
+                        : new ConsensusException.ChangeRefused(message);
             case REJECTED -> new ConsensusException.Rejected(failure.getMessage());
             case TOO_LARGE -> new ConsensusException.TooLarge(message);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);

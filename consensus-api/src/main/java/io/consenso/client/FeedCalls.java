@@ -30,10 +30,15 @@ record FeedCalls(Client client, Duration timeout) implements Subscriptions.Sourc
     }
 
     CompletableFuture<EventPosition> end() {
-        return call(FeedRequest.newBuilder(), reply -> Place.decode(reply.getFeed().getNext()));
+        return call(
+                FeedRequest.newBuilder(), reply -> Place.decode(reply.getFeed().getNext()));
     }
 
     private <T> CompletableFuture<T> call(FeedRequest.Builder request, Function<ClientReply, T> decode) {
-        return client.call(ClientRequest.newBuilder().setFeed(request), Routes::any, timeout, answer -> decode.apply(answer.reply()));
+        return client.call(
+                ClientRequest.newBuilder().setFeed(request),
+                Routes::any,
+                timeout,
+                answer -> decode.apply(answer.reply()));
     }
 }

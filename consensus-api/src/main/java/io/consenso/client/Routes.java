@@ -137,7 +137,11 @@ final class Routes {
             return Optional.empty();
         }
         foreign.remove(from);
-        if (relation == UsedHistory.Relation.SAME || reply.hasStatus() || reply.hasCheck() || reply.hasChunk() || reply.hasFailure()) {
+        if (relation == UsedHistory.Relation.SAME
+                || reply.hasStatus()
+                || reply.hasCheck()
+                || reply.hasChunk()
+                || reply.hasFailure()) {
             return Optional.of(reply);
         }
         // It may be a witness or a new member, which an administrator can ask about itself.

@@ -130,7 +130,8 @@ class ChangeFeedTest extends NotesTest {
         run(500);
         assertThat(slow.texts()).isEqualTo(numbers(0, slow.events.size()));
         assertThat(slow.failure).isInstanceOf(EventsLostException.class);
-        List<String> rest = subscribe(reader, ((EventsLostException) slow.failure).oldest(), 1_000).texts();
+        List<String> rest = subscribe(reader, ((EventsLostException) slow.failure).oldest(), 1_000)
+                .texts();
         assertThat(rest).isNotEmpty().isEqualTo(numbers(200 - rest.size(), 200));
     }
 

@@ -61,7 +61,8 @@ class DivergenceTest extends NotesTest {
         }
         PeerId other = others(odd).get(0);
         Client client = client();
-        assertThat(cluster.await(node(REMOTE).call(() -> client.admin().divergences(other)), SOON)).containsExactly(expected);
+        assertThat(cluster.await(node(REMOTE).call(() -> client.admin().divergences(other)), SOON))
+                .containsExactly(expected);
     }
 
     @Test
@@ -93,7 +94,9 @@ class DivergenceTest extends NotesTest {
         cluster.crash(odd);
         cluster.restart(odd);
         run(4_000);
-        assertThat(replica(odd).divergences()).singleElement().matches(found -> found.replica().equals(odd) && found.isOutvoted());
+        assertThat(replica(odd).divergences())
+                .singleElement()
+                .matches(found -> found.replica().equals(odd) && found.isOutvoted());
     }
 
     @Test
@@ -116,7 +119,8 @@ class DivergenceTest extends NotesTest {
         long index = cluster.await(node(REMOTE).call(() -> client.admin().check()), SOON);
         run(2_000);
         return cluster.peers().stream()
-                .map(peer -> cluster.await(node(REMOTE).call(() -> client.admin().checked(peer, index)), SOON))
+                .map(peer ->
+                        cluster.await(node(REMOTE).call(() -> client.admin().checked(peer, index)), SOON))
                 .toList();
     }
 
@@ -124,16 +128,22 @@ class DivergenceTest extends NotesTest {
     void aCheckFindsADifferenceThatNoReplyShows() {
         PeerId leader = startListening(3);
         List<StateDigest> equal = check();
-        assertThat(equal).containsOnly(equal.get(0)).allMatch(digest -> digest.value().isPresent());
+        assertThat(equal)
+                .containsOnly(equal.get(0))
+                .allMatch(digest -> digest.value().isPresent());
         PeerId odd = others(leader).get(0);
         cluster.machine(odd).notes.set(0, "other@1");
         note(leader, 20, 25);
         run(2_000);
         assertThat(told).isEmpty();
 
-        assertThat(new HashSet<>(check())).hasSize(2).allMatch(digest -> digest.value().isPresent());
+        assertThat(new HashSet<>(check()))
+                .hasSize(2)
+                .allMatch(digest -> digest.value().isPresent());
         assertThat(cluster.halted()).containsOnlyKeys(odd);
-        assertThat(replica(leader).divergences()).singleElement().matches(found -> found.replica().equals(odd) && found.isOfState());
+        assertThat(replica(leader).divergences())
+                .singleElement()
+                .matches(found -> found.replica().equals(odd) && found.isOfState());
     }
 
     @Test
@@ -142,6 +152,8 @@ class DivergenceTest extends NotesTest {
         PeerId leader = startListening(3);
         corrupt(others(leader).get(0), leader);
         assertThat(told).isEmpty();
-        assertThatThrownBy(this::check).isInstanceOf(ConsensusException.ChangeRefused.class).hasMessageContaining("version 3");
+        assertThatThrownBy(this::check)
+                .isInstanceOf(ConsensusException.ChangeRefused.class)
+                .hasMessageContaining("version 3");
     }
 }

@@ -46,14 +46,16 @@ abstract class NotesTest extends ClusterTest<Notes> {
             SimulatedNode process = node(REMOTE);
             process.start();
             run(1);
-            process.run(() -> client = Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()));
+            process.run(
+                    () -> client = Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()));
             run(1);
         }
         return client;
     }
 
     /** Calls a member, or the remote client, in its process. */
-    <T> CompletableFuture<T> typed(PeerId peer, Function<TypedGroup<String, String, String, String>, CompletableFuture<T>> call) {
+    <T> CompletableFuture<T> typed(
+            PeerId peer, Function<TypedGroup<String, String, String, String>, CompletableFuture<T>> call) {
         GroupCalls group = peer.equals(REMOTE) ? client() : replica(peer);
         return node(peer).call(() -> call.apply(group.typed(Notes.SCHEMA)));
     }
@@ -74,7 +76,10 @@ abstract class NotesTest extends ClusterTest<Notes> {
     void assertNotes(String... texts) {
         cluster.awaitConverged(SOON);
         assertThat(cluster.halted()).isEmpty();
-        List<Notes> machines = cluster.peers().stream().filter(peer -> node(peer).isUp()).map(cluster::machine).toList();
+        List<Notes> machines = cluster.peers().stream()
+                .filter(peer -> node(peer).isUp())
+                .map(cluster::machine)
+                .toList();
         assertThat(machines.get(0).texts()).containsExactly(texts);
         assertThat(machines).allSatisfy(machine -> assertThat(machine.notes).isEqualTo(machines.get(0).notes));
     }

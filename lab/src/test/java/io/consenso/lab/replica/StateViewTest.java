@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Test;
 class StateViewTest extends NotesTest {
     /** Reads the size at the beginning and at the end of two seconds. */
     private CompletableFuture<List<Integer>> scan(PeerId peer, ReadMode mode) {
-        CompletableFuture<List<Integer>> sizes = node(peer).call(() -> replica(peer).read(Notes.View.class, mode, view -> {
-            int before = view.size();
-            node(peer).takes(Duration.ofSeconds(2));
-            return List.of(before, view.size());
-        }));
+        CompletableFuture<List<Integer>> sizes = node(peer)
+                .call(() -> replica(peer).read(Notes.View.class, mode, view -> {
+                    int before = view.size();
+                    node(peer).takes(Duration.ofSeconds(2));
+                    return List.of(before, view.size());
+                }));
         run(20);
         return sizes;
     }
@@ -31,7 +32,11 @@ class StateViewTest extends NotesTest {
         note(leader, 0, 2);
         CompletableFuture<List<Integer>> scan = scan(leader, ReadMode.LINEARIZABLE);
         note(leader, 2, 5);
-        for (ReadMode mode : List.of(ReadMode.LINEARIZABLE, ReadMode.LEASE, ReadMode.LOCAL, ReadMode.atLeast(replica(leader).position()))) {
+        for (ReadMode mode : List.of(
+                ReadMode.LINEARIZABLE,
+                ReadMode.LEASE,
+                ReadMode.LOCAL,
+                ReadMode.atLeast(replica(leader).position()))) {
             assertThat(size(leader, mode)).isEqualTo("5");
         }
         assertThat(scan).isNotDone();
@@ -77,9 +82,10 @@ class StateViewTest extends NotesTest {
     @Test
     void anExceptionOfTheFunctionFailsOnlyItsFuture() {
         PeerId leader = start(3, 1);
-        CompletableFuture<Integer> read = node(leader).call(() -> replica(leader).read(Notes.View.class, view -> {
-            throw new IllegalStateException("mine");
-        }));
+        CompletableFuture<Integer> read = node(leader)
+                .call(() -> replica(leader).read(Notes.View.class, view -> {
+                    throw new IllegalStateException("mine");
+                }));
         assertThatThrownBy(() -> cluster.await(read, SOON)).hasMessage("mine");
         note(leader, 0, 1);
         assertNotes("0");

@@ -92,7 +92,8 @@ class TimerTest extends NotesTest {
         for (int i = 0; i < 33; i++) {
             execute(leader, "in 1000000 t" + i + " " + command);
         }
-        assertThatThrownBy(() -> execute(leader, "in 1000000 another " + command)).hasMessageContaining("too many timers");
+        assertThatThrownBy(() -> execute(leader, "in 1000000 another " + command))
+                .hasMessageContaining("too many timers");
         execute(leader, "in 1000000 t0 " + command);
     }
 }

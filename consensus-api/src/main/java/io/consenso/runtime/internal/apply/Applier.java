@@ -124,7 +124,8 @@ final class Applier {
         if (effects != null) {
             effects.restore(header, index);
         } else if (header.getTimersCount() > 0) {
-            throw new IllegalArgumentException("the snapshot at " + index + " has timers, but the state machine is no EffectSource");
+            throw new IllegalArgumentException(
+                    "the snapshot at " + index + " has timers, but the state machine is no EffectSource");
         }
     }
 
@@ -241,7 +242,8 @@ final class Applier {
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
         }
-        if (!Format.DIGESTS.isPartOf(version) && Format.DIGESTS.isPartOf(batch.version().orElseThrow())) {
+        if (!Format.DIGESTS.isPartOf(version)
+                && Format.DIGESTS.isPartOf(batch.version().orElseThrow())) {
             digest.begin();
         }
         raise(batch.version().orElseThrow(), atIndex);

@@ -91,7 +91,8 @@ final class CommandEffects implements Effects {
         if (event.length() > BYTES_MAX) {
             throw new ConsensusException.Rejected("an event has " + event.length() + " bytes; at most " + BYTES_MAX);
         } else if (eventBytes + event.length() + EVENT_OVERHEAD_BYTES > COMMAND_EVENT_BYTES_MAX) {
-            throw new ConsensusException.Rejected("the events of a command exceed " + COMMAND_EVENT_BYTES_MAX + " bytes");
+            throw new ConsensusException.Rejected(
+                    "the events of a command exceed " + COMMAND_EVENT_BYTES_MAX + " bytes");
         }
         events.add(event);
         eventBytes += event.length() + EVENT_OVERHEAD_BYTES;

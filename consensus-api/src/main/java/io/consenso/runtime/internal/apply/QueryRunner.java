@@ -89,7 +89,8 @@ final class QueryRunner {
             refuse(read);
             return;
         }
-        boolean needsView = parallel != null && !read.isBarrier() && !read.future().isDone();
+        boolean needsView =
+                parallel != null && !read.isBarrier() && !read.future().isDone();
         if (!needsView) {
             reads.leave(read);
         }
@@ -114,7 +115,8 @@ final class QueryRunner {
     private void fail(CompletableFuture<Bytes> future, Throwable thrown) {
         if (isOnDisk && thrown instanceof IOError) {
             fault.accept(thrown);
-            callbacks.fail(future, new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
+            callbacks.fail(
+                    future, new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
         } else {
             Surroundings.isolate(() -> future.completeExceptionally(thrown));
         }

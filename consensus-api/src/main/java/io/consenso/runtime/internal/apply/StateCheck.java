@@ -192,7 +192,9 @@ public final class StateCheck {
             boolean isCanonical = view != null && view.call(state -> state.writeTo(out));
             if (!isCanonical && snapshot == null) {
                 finish(outcome.setProblem(
-                        hasStream ? "it was writing a snapshot; try again" : "its state machine has no StateView.writeTo"));
+                        hasStream
+                                ? "it was writing a snapshot; try again"
+                                : "its state machine has no StateView.writeTo"));
                 return;
             } else if (!isCanonical && snapshot != null) {
                 snapshot.writeTo(out);

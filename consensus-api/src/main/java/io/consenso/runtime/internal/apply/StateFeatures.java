@@ -34,7 +34,9 @@ record StateFeatures(@Nullable CommandEffects effects, Optional<Views> views, bo
             return created;
         });
         Optional<Views> views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
-        boolean isAny = effects.isPresent() || views.isPresent() || state.feature(DiskState.class).isPresent();
+        boolean isAny = effects.isPresent()
+                || views.isPresent()
+                || state.feature(DiskState.class).isPresent();
         return new StateFeatures(effects.orElse(null), views, isAny);
     }
 

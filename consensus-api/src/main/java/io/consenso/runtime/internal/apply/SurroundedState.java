@@ -56,7 +56,9 @@ abstract class SurroundedState<S extends ReplicatedState> {
         if (type == DiskState.class) {
             return disk.map(type::cast);
         } else if (type == ViewableState.class) {
-            return state.feature(ViewableState.class).<ViewableState>map(own -> index -> call(() -> own.view(index))).map(type::cast);
+            return state.feature(ViewableState.class)
+                    .<ViewableState>map(own -> index -> call(() -> own.view(index)))
+                    .map(type::cast);
         }
         return state.feature(type);
     }

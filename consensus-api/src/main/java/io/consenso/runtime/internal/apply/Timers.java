@@ -86,7 +86,8 @@ final class Timers {
                 .map(timer -> StoredTimer.newBuilder()
                         .setName(timer.name())
                         .setAtMillis(timer.atMillis())
-                        .setCommand(UnsafeByteOperations.unsafeWrap(timer.command().asByteBuffer()))
+                        .setCommand(
+                                UnsafeByteOperations.unsafeWrap(timer.command().asByteBuffer()))
                         .build())
                 .toList();
     }
@@ -96,7 +97,12 @@ final class Timers {
         byTime.clear();
         bytes = 0;
         for (StoredTimer timer : stored) {
-            put(timer.getName(), create(timer.getName(), timer.getAtMillis(), Bytes.wrap(timer.getCommand().toByteArray())));
+            put(
+                    timer.getName(),
+                    create(
+                            timer.getName(),
+                            timer.getAtMillis(),
+                            Bytes.wrap(timer.getCommand().toByteArray())));
         }
     }
 }

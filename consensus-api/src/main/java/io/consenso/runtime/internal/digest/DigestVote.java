@@ -59,14 +59,17 @@ final class DigestVote {
         Digests own = reports.getOrDefault(self, Digests.NONE);
         return !isOutvoted(self)
                 && reports.entrySet().stream()
-                        .anyMatch(peer -> !isOutvoted(peer.getKey()) && own.firstDifference(peer.getValue()).isPresent());
+                        .anyMatch(peer -> !isOutvoted(peer.getKey())
+                                && own.firstDifference(peer.getValue()).isPresent());
     }
 
     /** Returns whether all these members have reported the last entry of this replica. */
     boolean isComplete(Set<PeerId> members) {
         Digests own = reports.getOrDefault(self, Digests.NONE);
         return own.isEmpty()
-                || members.stream().allMatch(member -> reports.getOrDefault(member, Digests.NONE).last() >= own.last());
+                || members.stream()
+                        .allMatch(member ->
+                                reports.getOrDefault(member, Digests.NONE).last() >= own.last());
     }
 
     private boolean isOutvoted(PeerId member) {
@@ -92,9 +95,11 @@ final class DigestVote {
                 compare(peer, digests, own, Math.min(own.last(), digests.last()), false, isFinal);
             }
         });
-        for (long index : reports.values().stream().map(Digests::last).sorted().distinct().toList()) {
+        for (long index :
+                reports.values().stream().map(Digests::last).sorted().distinct().toList()) {
             majorityAt(index, voters)
-                    .ifPresent(right -> reports.forEach((peer, digests) -> compare(peer, digests, right, index, true, true)));
+                    .ifPresent(right ->
+                            reports.forEach((peer, digests) -> compare(peer, digests, right, index, true, true)));
         }
         if (isOutvoted(self)) {
             verdicts.values().removeIf(verdict -> !verdict.isOutvoted());
@@ -106,7 +111,9 @@ final class DigestVote {
         Map<Integer, List<Digests>> byDigest = new HashMap<>();
         for (PeerId voter : voters) {
             Digests digests = reports.getOrDefault(voter, Digests.NONE);
-            digests.at(index).ifPresent(digest -> byDigest.computeIfAbsent(digest, key -> new ArrayList<>()).add(digests));
+            digests.at(index)
+                    .ifPresent(digest -> byDigest.computeIfAbsent(digest, key -> new ArrayList<>())
+                            .add(digests));
         }
         return byDigest.values().stream()
                 .filter(agreeing -> 2 * agreeing.size() > voters.size())

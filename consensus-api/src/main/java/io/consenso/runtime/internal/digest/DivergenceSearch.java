@@ -75,7 +75,9 @@ public final class DivergenceSearch implements DigestSamples.Listener {
 
     @Override
     public void compared(PeerId peer, DigestSample sample, boolean isEqual) {
-        if (!isEqual && results.verdicts().stream().noneMatch(verdict -> verdict.replica().equals(peer))) {
+        if (!isEqual
+                && results.verdicts().stream()
+                        .noneMatch(verdict -> verdict.replica().equals(peer))) {
             results.sampled(peer, new Digests(sample.index(), sample.digest()));
         }
         // A known difference ends when its replica is rebuilt.
@@ -149,7 +151,9 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .setAsks(asks)
                 .build();
         Frame frame = Frame.of(Headers.encode(report));
-        members.stream().filter(peer -> !peer.equals(context.self())).forEach(peer -> sender.send(peer, Envelope.Kind.DIGESTS, frame));
+        members.stream()
+                .filter(peer -> !peer.equals(context.self()))
+                .forEach(peer -> sender.send(peer, Envelope.Kind.DIGESTS, frame));
     }
 
     private Set<PeerId> withState(Set<PeerId> peers) {
@@ -166,7 +170,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
         List<Divergence> before = known;
-        known = Stream.concat(results.verdicts().stream(), states.verdicts().stream()).toList();
+        known = Stream.concat(results.verdicts().stream(), states.verdicts().stream())
+                .toList();
         known.stream().filter(divergence -> !before.contains(divergence)).forEach(this::announce);
     }
 

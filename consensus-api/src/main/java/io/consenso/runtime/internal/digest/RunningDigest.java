@@ -119,7 +119,9 @@ public final class RunningDigest {
     }
 
     synchronized OptionalInt at(long index) {
-        return index > lastIndex || index <= lastIndex - count ? OptionalInt.empty() : OptionalInt.of(ring[slot(index)]);
+        return index > lastIndex || index <= lastIndex - count
+                ? OptionalInt.empty()
+                : OptionalInt.of(ring[slot(index)]);
     }
 
     synchronized Digests recent() {

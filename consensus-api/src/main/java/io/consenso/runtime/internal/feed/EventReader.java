@@ -23,7 +23,8 @@ final class EventReader {
 
     /** Writes an event at this position, and returns the position after it. */
     static int put(byte[] target, int position, long index, int ordinal, Bytes event) {
-        int at = Varints.put(target, Varints.put(target, Varints.put(target, position, index), ordinal), event.length());
+        int at =
+                Varints.put(target, Varints.put(target, Varints.put(target, position, index), ordinal), event.length());
         event.copyTo(target, at);
         return at + event.length();
     }

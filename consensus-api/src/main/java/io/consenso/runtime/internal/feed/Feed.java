@@ -129,7 +129,9 @@ public final class Feed {
         List<Request> timed;
         synchronized (this) {
             isSweeping = false;
-            timed = waiting.stream().filter(request -> request.untilNanos() != Long.MAX_VALUE).toList();
+            timed = waiting.stream()
+                    .filter(request -> request.untilNanos() != Long.MAX_VALUE)
+                    .toList();
         }
         long now = context.host().nanoTime();
         for (Request request : timed) {
@@ -152,7 +154,8 @@ public final class Feed {
             published = publishedIndex;
         }
         Optional<GroupIdentity> own = context.identity().get();
-        boolean isForeign = own.isPresent() && request.from().history().filter(own.get()::differsFrom).isPresent();
+        boolean isForeign = own.isPresent()
+                && request.from().history().filter(own.get()::differsFrom).isPresent();
         if (isForeign || from.isBefore(keptFrom)) {
             request.page().completeExceptionally(new EventsLostException(request.from(), keptFrom.in(own)));
             return;

@@ -131,7 +131,8 @@ final class FeedSubscription implements Flow.Subscription {
         try {
             events.next();
             // A slice would keep its whole page in memory.
-            event = new FeedEvent<>(Bytes.wrap(events.value().toArray()), events.after().in(nextPage.history()));
+            event = new FeedEvent<>(
+                    Bytes.wrap(events.value().toArray()), events.after().in(nextPage.history()));
         } catch (IllegalArgumentException e) {
             failure = e;
             return false;

@@ -93,7 +93,8 @@ final class KeptEvents {
 
     StoredFeed capture() {
         StoredFeed.Builder stored = StoredFeed.newBuilder().setKeptFrom(Place.encode(keptFrom.in(Optional.empty())));
-        segments.forEach(segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length)));
+        segments.forEach(
+                segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length)));
         return stored.build();
     }
 
@@ -101,7 +102,8 @@ final class KeptEvents {
     void restore(Optional<StoredFeed> stored, long index) {
         segments.clear();
         bytes = 0;
-        keptFrom = stored.map(feed -> Place.of(Place.decode(feed.getKeptFrom()))).orElse(Place.after(index));
+        keptFrom =
+                stored.map(feed -> Place.of(Place.decode(feed.getKeptFrom()))).orElse(Place.after(index));
         for (ByteString segment : stored.map(StoredFeed::getSegmentsList).orElse(List.of())) {
             for (EventReader reader = new EventReader(Bytes.wrap(segment.toByteArray())); reader.hasNext(); ) {
                 reader.next();

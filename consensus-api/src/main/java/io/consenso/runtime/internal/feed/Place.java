@@ -28,7 +28,8 @@ public record Place(long index, int ordinal) {
     }
 
     public static FeedPlace encode(EventPosition position) {
-        FeedPlace.Builder place = FeedPlace.newBuilder().setIndex(position.index()).setOrdinal(position.ordinal());
+        FeedPlace.Builder place =
+                FeedPlace.newBuilder().setIndex(position.index()).setOrdinal(position.ordinal());
         position.history().map(IdentityCodec::encode).ifPresent(place::setHistory);
         return place.build();
     }

@@ -64,13 +64,14 @@ public final class Subscriptions {
         ConsensusException refusal;
         synchronized (this) {
             if (closed == null && open.size() < COUNT_MAX) {
-                FeedSubscription subscription =
-                        new FeedSubscription(name, host.lane(name + "-subscriber"), source, from, subscriber, this::ended);
+                FeedSubscription subscription = new FeedSubscription(
+                        name, host.lane(name + "-subscriber"), source, from, subscriber, this::ended);
                 open.add(subscription);
                 subscription.signal();
                 return;
             }
-            refusal = closed != null ? closed : new ConsensusException.Overloaded(COUNT_MAX + " subscriptions are open");
+            refusal =
+                    closed != null ? closed : new ConsensusException.Overloaded(COUNT_MAX + " subscriptions are open");
         }
         failing(refusal).subscribe(subscriber);
     }

@@ -71,7 +71,8 @@ public final class DigestComparison {
     private DivergenceSearch search() {
         DivergenceSearch begun = search;
         if (begun == null) {
-            begun = new DivergenceSearch(parts.context(), parts.apply().digest(), parts.frames()::send, new FromSearch());
+            begun = new DivergenceSearch(
+                    parts.context(), parts.apply().digest(), parts.frames()::send, new FromSearch());
             search = begun;
         }
         return begun;

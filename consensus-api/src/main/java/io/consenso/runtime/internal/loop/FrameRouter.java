@@ -70,7 +70,12 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final AtomicLong framesDropped = new AtomicLong();
 
     /** @param flush polls the engine and processes the result */
-    FrameRouter(LoopParts<M> parts, LoopWiring<M> wiring, ReadyExecutor<M> executor, DigestComparison digests, Runnable flush) {
+    FrameRouter(
+            LoopParts<M> parts,
+            LoopWiring<M> wiring,
+            ReadyExecutor<M> executor,
+            DigestComparison digests,
+            Runnable flush) {
         context = parts.context();
         host = context.node().host();
         addresses = context.node().addresses();

@@ -99,7 +99,8 @@ final class ReadyExecutor<M> {
     }
 
     private FrameSender.Prepared<M> prepare(Ready.Send<M> message, long writeCount) {
-        FrameSender.Prepared<M> frame = frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
+        FrameSender.Prepared<M> frame =
+                frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
         // The next entries may replace a commit notice.
         return protocol.isCommitNotice(message.message()) ? frame : digests.addTo(frame, polledAtNanos);
     }

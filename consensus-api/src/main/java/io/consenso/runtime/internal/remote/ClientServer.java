@@ -188,7 +188,8 @@ public final class ClientServer implements Transport.Receiver {
      */
     private boolean serves(GroupIdentity client, ClientRequest request) {
         Optional<GroupIdentity> own = context.identity().get();
-        boolean isLocal = request.hasStatus() || request.hasChecked() || (request.hasCheckpoint() && !request.getCheckpoint());
+        boolean isLocal =
+                request.hasStatus() || request.hasChecked() || (request.hasCheckpoint() && !request.getCheckpoint());
         return isLocal
                 ? own.filter(client::differsFrom).isEmpty()
                 : own.filter(known -> known.confirms(client)).isPresent();
@@ -305,8 +306,13 @@ public final class ClientServer implements Transport.Receiver {
                 replica.transferLeadership(PeerId.of(request.getTransferTo()))
                         .thenApply(done -> ClientReply.newBuilder());
             case CHECKPOINT -> checkpoint(request.getCheckpoint());
-            case CHECK -> replica.check().thenApply(index -> ClientReply.newBuilder().setCheck(CheckReply.newBuilder().setIndex(index)));
-            case CHECKED -> CompletableFuture.completedFuture(ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
+            case CHECK ->
+                replica.check()
+                        .thenApply(index -> ClientReply.newBuilder()
+                                .setCheck(CheckReply.newBuilder().setIndex(index)));
+            case CHECKED ->
+                CompletableFuture.completedFuture(
+                        ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
             case READ_SNAPSHOT -> read(client, request.getReadSnapshot());
             default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
         };

@@ -30,17 +30,19 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
         long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
         long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         int bytesMax = Math.min(PAGE_BYTES_MAX, context.transport().frameBytesMax() / 2);
-        return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos).handle((page, failure) -> {
-            if (failure instanceof EventsLostException lost) {
-                return ClientReply.newBuilder().setFeed(reply(lost.oldest()).setLost(true));
-            } else if (failure != null) {
-                throw new CompletionException(failure);
-            } else if (page.events().isEmpty() && !replica.health().isReady()) {
-                // It may be cut off from the group. The client then looks for another replica.
-                return RemoteCalls.refusal(false);
-            }
-            return withValue.apply(page.events()).setFeed(reply(page.next()));
-        });
+        return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos)
+                .handle((page, failure) -> {
+                    if (failure instanceof EventsLostException lost) {
+                        return ClientReply.newBuilder()
+                                .setFeed(reply(lost.oldest()).setLost(true));
+                    } else if (failure != null) {
+                        throw new CompletionException(failure);
+                    } else if (page.events().isEmpty() && !replica.health().isReady()) {
+                        // It may be cut off from the group. The client then looks for another replica.
+                        return RemoteCalls.refusal(false);
+                    }
+                    return withValue.apply(page.events()).setFeed(reply(page.next()));
+                });
     }
 
     private static FeedReply.Builder reply(EventPosition next) {

@@ -100,7 +100,8 @@ public final class RunningReplica implements ServedReplica {
     /** Runs a function on a view of the state. */
     public <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
         if (setup.kind().hasState() && !apply.hasViews()) {
-            return CompletableFuture.failedFuture(new ConsensusException.NotSupported("the state machine is no ViewableState"));
+            return CompletableFuture.failedFuture(
+                    new ConsensusException.NotSupported("the state machine is no ViewableState"));
         }
         AtomicReference<T> result = new AtomicReference<>();
         CompletableFuture<Bytes> ran = query(Bytes.EMPTY, mode, null, view -> {
@@ -116,19 +117,23 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
-        return apply.feed().map(feed -> feed.read(from, bytesMax, untilNanos)).orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
+        return apply.feed()
+                .map(feed -> feed.read(from, bytesMax, untilNanos))
+                .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
     }
 
     @Override
     public CompletableFuture<EventPosition> feedEnd() {
         return apply.feed().isEmpty()
                 ? CompletableFuture.failedFuture(noFeed())
-                : MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null), passed -> EventPosition.after(position()));
+                : MappedFuture.of(
+                        query(Reads.BARRIER, ReadMode.LINEARIZABLE, null), passed -> EventPosition.after(position()));
     }
 
     private ConsensusException noFeed() {
         return setup.kind().hasState()
-                ? new ConsensusException.NotSupported("the state machine emits no events, because it is no EffectSource")
+                ? new ConsensusException.NotSupported(
+                        "the state machine emits no events, because it is no EffectSource")
                 : new ConsensusException.NotLeader(context.self() + " is a witness, which has no events", leader.get());
     }
 
@@ -155,7 +160,9 @@ public final class RunningReplica implements ServedReplica {
         }
         boolean hasHalted = loop.fault().isPresent();
         CheckReply outcome = apply.check().outcome(index, apply.appliedIndex());
-        return hasHalted && !outcome.hasDigest() ? outcome.toBuilder().setProblem("it has halted").build() : outcome;
+        return hasHalted && !outcome.hasDigest()
+                ? outcome.toBuilder().setProblem("it has halted").build()
+                : outcome;
     }
 
     private CompletableFuture<Bytes> query(

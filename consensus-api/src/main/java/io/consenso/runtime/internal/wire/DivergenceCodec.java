@@ -22,6 +22,10 @@ public final class DivergenceCodec {
 
     public static Divergence decode(DivergenceReport report) {
         return new Divergence(
-                PeerId.of(report.getReplica()), report.getIndex(), report.getFirst(), report.getOutvoted(), report.getOfState());
+                PeerId.of(report.getReplica()),
+                report.getIndex(),
+                report.getFirst(),
+                report.getOutvoted(),
+                report.getOfState());
     }
 }

@@ -198,13 +198,18 @@ public record Envelope(
     public static Bytes withDigest(Bytes prefix, DigestSample sample) {
         ByteBuffer longer = ByteBuffer.allocate(LENGTH + DIGEST_LENGTH);
         prefix.copyTo(longer);
-        return Bytes.wrap(longer.putLong(sample.index()).putInt(sample.digest()).put(0, ENGINE_WITH_DIGEST).array());
+        return Bytes.wrap(longer.putLong(sample.index())
+                .putInt(sample.digest())
+                .put(0, ENGINE_WITH_DIGEST)
+                .array());
     }
 
     /** Returns the digest in a valid frame, if it has one. */
     public static @Nullable DigestSample digest(Bytes frame) {
         return hasDigest(frame)
-                ? new DigestSample(longAt(frame, LENGTH), frame.slice(LENGTH + Long.BYTES).asByteBuffer().getInt())
+                ? new DigestSample(
+                        longAt(frame, LENGTH),
+                        frame.slice(LENGTH + Long.BYTES).asByteBuffer().getInt())
                 : null;
     }
 

@@ -27,7 +27,8 @@ final class EntryCodecTest {
                 block(4, other));
         EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Work(77, seed, blocks)));
         assertThat(batch)
-                .isEqualTo(new EntryCodec.Batch(77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks));
+                .isEqualTo(new EntryCodec.Batch(
+                        77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks));
         assertThat(commands(batch.blocks().get(0)))
                 .isEqualTo(one.stream().map(Bytes::of).toList());
         assertThat(commands(batch.blocks().get(2)))
@@ -40,7 +41,8 @@ final class EntryCodecTest {
         for (Style style : List.of(Style.SEMI_ACTIVE, Style.PASSIVE)) {
             Bytes encoded = EntryCodec.encode(style, new PreparedEntry(77, 5, 1 << 20, blocks, List.of()));
             assertThat(EntryCodec.decode(encoded))
-                    .isEqualTo(new EntryCodec.Batch(77, 5, style, 1 << 20, Optional.empty(), Optional.empty(), false, blocks));
+                    .isEqualTo(new EntryCodec.Batch(
+                            77, 5, style, 1 << 20, Optional.empty(), Optional.empty(), false, blocks));
         }
     }
 
