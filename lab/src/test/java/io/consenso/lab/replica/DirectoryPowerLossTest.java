@@ -18,6 +18,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
     private int stepsLeft;
 
     private void failPowerAt(int step, PeerId peer) {
+        assertThat(step).as("steps of something that never ends").isLessThan(100);
         stepsLeft = step;
         FileJournal.Step counting = (call, path) -> count(peer);
         hooks(peer).step = counting;

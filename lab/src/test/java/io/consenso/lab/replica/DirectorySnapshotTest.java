@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.consenso.SnapshotMeta;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.SnapshotStore;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a state in files is opened, captured, transferred and backed up. */
@@ -280,6 +282,26 @@ class DirectorySnapshotTest extends DirectoryTest {
 
         assertIntact();
         assertThat(fetchedBytes).isBetween(2_000L, 12_000L);
+    }
+
+    @Test
+    void aLargeDirectoryIsNotReplacedWhileItIsFetched() throws IOException {
+        options.largeSnapshotBytes(1_000).catchUpBytesMax(5_000);
+        PeerId leader = start(3);
+        PeerId follower = leaveBehind(leader, 80);
+        long fetched = cluster.status(leader).snapshotIndex();
+        restart(follower);
+        runUntil(() -> fetchedBytes > 5_000);
+        simulation.network().isolate(follower);
+        append(leader, 20, 500);
+
+        CompletableFuture<SnapshotMeta> next = cluster.checkpoint(leader);
+        run(500);
+
+        assertThat(cluster.status(leader).snapshotIndex()).isEqualTo(fetched);
+        simulation.network().heal();
+        cluster.await(next, SOON);
+        assertIntact();
     }
 
     @Test

@@ -36,6 +36,7 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
     /** The length of all frames with chunks of snapshots. */
     long fetchedBytes;
 
+    private int chunks;
     Runnable onChunk = () -> {};
 
     @Override
@@ -49,6 +50,7 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
         disks.clear();
         sent.clear();
         fetchedBytes = 0;
+        chunks = 0;
         onChunk = () -> {};
     }
 
@@ -70,6 +72,7 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
         simulation.network().filter((from, to, group, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {
                 fetchedBytes += frame.length();
+                assertThat(++chunks).as("chunks of a fetch that never ends").isLessThan(500);
                 onChunk.run();
             }
             return Verdict.DELIVER;

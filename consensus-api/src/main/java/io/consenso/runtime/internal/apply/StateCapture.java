@@ -192,7 +192,8 @@ public final class StateCapture {
     /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
     void finished(Optional<SnapshotStore.Stored> durable) {
         if (durable.isPresent()) {
-            trigger.finished(store.writtenBytes(durable.get()), host.nanoTime());
+            trigger.finished(durable.get().length(), host.nanoTime());
+            trigger.linked(store.linkedBytes(durable.get()));
         } else {
             trigger.failed(host.nanoTime());
         }
@@ -210,8 +211,8 @@ public final class StateCapture {
             } else {
                 restoreStream(snapshot, header, in);
             }
-            long index = snapshot.meta().index();
-            trigger.restored(index, header.getLogBytes(), store.writtenBytes(snapshot), host.nanoTime());
+            trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
+            trigger.linked(store.linkedBytes(snapshot));
         }
         members = Optional.of(snapshot.meta().membership());
     }

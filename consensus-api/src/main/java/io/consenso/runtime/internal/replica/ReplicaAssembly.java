@@ -137,6 +137,15 @@ final class ReplicaAssembly {
 
     /** Lets the replica receive frames and run. */
     void start(ServedReplica served) {
+        try {
+            connect(served);
+        } catch (Throwable t) {
+            apply.close();
+            throw t;
+        }
+    }
+
+    private void connect(ServedReplica served) {
         context.host().started(loop.end()::halt);
         context.transport().subscribe(context.group(), loop.router());
         clients = context.options().servesClients()

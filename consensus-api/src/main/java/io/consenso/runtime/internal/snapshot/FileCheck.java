@@ -100,7 +100,7 @@ public final class FileCheck {
     /** Returns whether the state has deleted a quarter of the bytes that it shared with the snapshot. */
     private boolean keepsUnusedSpace() {
         LiveLinks live = store.damage().live().orElse(null);
-        if (live == null) {
+        if (live == null || listed().stream().mapToLong(ListedFile::length).sum() < UNUSED_BYTES_MIN) {
             return false;
         }
         long shared = 0;

@@ -98,14 +98,13 @@ public final class IntactSnapshots implements SnapshotStore {
         directories.ifPresent(known -> known.damage().halted());
     }
 
-    /** Returns about how many bytes a snapshot like this one writes. Linked files do not count. */
-    public long writtenBytes(Stored snapshot) {
-        return snapshot.length()
-                - directory(snapshot).stream()
-                        .flatMap(found -> found.list().files().stream())
-                        .filter(file -> file.kind() == ListedFile.Kind.IMMUTABLE)
-                        .mapToLong(ListedFile::length)
-                        .sum();
+    /** Returns the total length of the immutable files of a snapshot. */
+    public long linkedBytes(Stored snapshot) {
+        return directory(snapshot).stream()
+                .flatMap(found -> found.list().files().stream())
+                .filter(file -> file.kind() == ListedFile.Kind.IMMUTABLE)
+                .mapToLong(ListedFile::length)
+                .sum();
     }
 
     /** Returns the length of the header and the list of files of a directory; 0 for a stream. */

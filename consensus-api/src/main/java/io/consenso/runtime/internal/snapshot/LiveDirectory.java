@@ -71,9 +71,13 @@ public final class LiveDirectory {
                         + snapshot.meta().position() + " are not unpacked; start the replica again")));
         try {
             header.run();
+        } catch (Throwable t) {
+            StateFiles.deleteQuietly(built.directory());
+            throw t;
+        }
+        try {
             open(built);
         } catch (IOException | RuntimeException | IOError e) {
-            StateFiles.deleteQuietly(built.directory());
             Optional<DamagedFileException> damage = isStart ? store.damage().verifyAll() : Optional.empty();
             if (damage.isEmpty()) {
                 throw e;

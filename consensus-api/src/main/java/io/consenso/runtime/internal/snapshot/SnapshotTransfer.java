@@ -165,7 +165,7 @@ public final class SnapshotTransfer {
         if (isRestoring && fetch.isPresent()) {
             return;
         }
-        if (store.isDamaged()) {
+        if (store.isDamaged() || store.isStateDamaged()) {
             // The same snapshot may be needed again.
             finished = Optional.empty();
         }
@@ -286,7 +286,9 @@ public final class SnapshotTransfer {
     }
 
     private void restore(Writing complete, SnapshotMeta meta) throws IOException {
-        Optional<Stored> newer = store.latest().filter(own -> own.meta().index() >= meta.index());
+        // A snapshot that was completed just as damage was found may share the damaged file.
+        Optional<Stored> newer =
+                store.latest().filter(own -> own.meta().index() >= meta.index() && !store.isStateDamaged());
         Stored stored = newer.isPresent() ? newer.get() : complete.commit();
         closeWriting();
         store.tidyLater(lane);

@@ -31,6 +31,7 @@ public final class SnapshotTrigger {
     private Marks marks = Marks.at(Extent.NONE);
     private Marks marksBefore = marks;
     private long snapshotLength;
+    private long linkedBytes;
     private long sinceNanos;
     private boolean inProgress;
     private boolean isRetry;
@@ -133,7 +134,16 @@ public final class SnapshotTrigger {
 
     /** Returns how many bytes of log must be between two snapshots. */
     private long distanceMin() {
-        return snapshotLength > options.largeSnapshotBytes() ? staggered(snapshotLength) : 0;
+        return ifLarge(snapshotLength - linkedBytes);
+    }
+
+    private long ifLarge(long bytes) {
+        return bytes > options.largeSnapshotBytes() ? staggered(bytes) : 0;
+    }
+
+    /** Reports how many bytes of the newest snapshot are links. They cost nothing to write, but take time to fetch. */
+    public void linked(long bytes) {
+        linkedBytes = bytes;
     }
 
     private boolean isComplete(long interval, long from, long to) {
@@ -159,7 +169,7 @@ public final class SnapshotTrigger {
      */
     public boolean isOverdue() {
         // The log of two large snapshots may have been written before the peer began.
-        return appliedBytes - marks.keptFrom().bytes() - 2 * distanceMin() >= options.catchUpBytesMax();
+        return appliedBytes - marks.keptFrom().bytes() - 2 * ifLarge(snapshotLength) >= options.catchUpBytesMax();
     }
 
     /** Returns whether a snapshot will become due after some time, without further entries. */
