@@ -52,6 +52,7 @@ public record FileList(List<ListedFile> files) {
         return joined;
     }
 
+    @SuppressWarnings("EnumOrdinal") // the order of the kinds is part of the stored format
     public void writeTo(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(target);
         out.writeInt(files.size());
@@ -81,6 +82,7 @@ public record FileList(List<ListedFile> files) {
         }
     }
 
+    @SuppressWarnings("EnumOrdinal") // as above
     private static ListedFile readFile(DataInputStream in) throws IOException {
         int nameBytes = in.readUnsignedShort();
         require(nameBytes <= ListedFile.NAME_BYTES_MAX, "a name is too long");
