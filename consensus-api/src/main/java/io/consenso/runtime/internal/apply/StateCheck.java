@@ -48,7 +48,11 @@ public final class StateCheck {
 
     /** Receives the outcomes of checks, on any thread. */
     interface Events {
-        /** @param isCanonical whether the bytes were those of a view, and not those of a snapshot */
+        /**
+         * The whole state has this digest.
+         *
+         * @param isCanonical whether the bytes were those of a view, and not those of a snapshot
+         */
         void digested(long index, int digest, boolean isCanonical);
 
         /** The state machine may be asked for a snapshot again. */

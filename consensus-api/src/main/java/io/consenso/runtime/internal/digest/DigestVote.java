@@ -135,10 +135,9 @@ final class DigestVote {
             long first = digests.firstDifference(other).orElseThrow();
             boolean isFirst = first > Math.max(digests.first(), other.first());
             if (known == null || (isMajority && !known.isOutvoted()) || (isFirst && !known.isFirst())) {
-                boolean keepsEntry = known != null && known.isFirst() && !isFirst;
                 verdicts.put(
                         peer,
-                        keepsEntry
+                        known != null && known.isFirst() && !isFirst
                                 ? new Divergence(peer, known.index(), true, isMajority, isOfState)
                                 : new Divergence(peer, first, isFirst, isMajority, isOfState));
             }
