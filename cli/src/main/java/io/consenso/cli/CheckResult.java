@@ -77,6 +77,13 @@ record CheckResult(long index, List<Row> members, List<Divergences.Report> diver
         return ids(UNCHECKED).isEmpty() ? 0 : Consenso.DEGRADED;
     }
 
+    /** Returns whether no difference was found, and a member was busy with a snapshot. */
+    boolean isWorthRepeating() {
+        return exitCode() == Consenso.DEGRADED
+                && members.stream()
+                        .anyMatch(row -> Objects.toString(row.problem()).endsWith("try again"));
+    }
+
     List<String> lines() {
         List<String> lines = new ArrayList<>(PrintingCommand.table(Stream.concat(
                         Stream.of(List.of("ID", "DIGEST", "RESULT")),

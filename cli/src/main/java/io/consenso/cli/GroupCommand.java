@@ -61,6 +61,10 @@ abstract class GroupCommand extends PrintingCommand {
         }
     }
 
+    Duration timeout() {
+        return timeout;
+    }
+
     int printMembers(CompletableFuture<Membership> result) {
         Membership members = result.join();
         List<MemberRow> rows = members.members().keySet().stream()

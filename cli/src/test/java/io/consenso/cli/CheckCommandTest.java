@@ -30,17 +30,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows docs/replicas-that-differ.md with real nodes. */
 @Tag("process")
+@Timeout(120)
 class CheckCommandTest {
     private static final List<String> IDS = List.of("a", "b", "c");
 
@@ -118,6 +121,32 @@ class CheckCommandTest {
         assertThat(exitCode).isEqualTo(Consenso.DEGRADED);
     }
 
+    @Test
+    void aMemberThatWaitsWithAnEmptyDirectoryIsNotWaitedFor() throws Exception {
+        startAll();
+        member("c").node().close();
+        Files.move(directory.resolve("c"), directory.resolve("c-odd"));
+        start("c");
+
+        assertThat(run("check --timeout 3s")).contains("Not checked: c.").doesNotContain("--wait");
+    }
+
+    @Test
+    void theCheckIsRepeatedIfAMemberIsWritingASnapshot() throws Exception {
+        startAll();
+        Sum busy = member("c").sum();
+        busy.mayWrite = new CompletableFuture<>();
+        var checkpoint = member("c").replica().checkpoint();
+        busy.captures.acquire();
+
+        CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> run("check"));
+        member("a").sum().captures.acquire(2);
+        busy.mayWrite.complete(true);
+
+        checkpoint.get();
+        assertThat(output.get()).contains("All members have the same state at entry");
+    }
+
     private void rebuild(String id) throws IOException {
         member(id).node().close();
         Files.move(directory.resolve(id), directory.resolve(id + "-odd"));
@@ -176,6 +205,8 @@ class CheckCommandTest {
 
     private static final class Sum implements StateMachine {
         private final AtomicLong value = new AtomicLong();
+        private final Semaphore captures = new Semaphore(0);
+        private volatile CompletableFuture<Boolean> mayWrite = CompletableFuture.completedFuture(true);
         private volatile long index;
 
         @Override
@@ -191,7 +222,12 @@ class CheckCommandTest {
 
         @Override
         public Snapshot snapshot() {
-            return Bytes.ofLong(value.get())::writeTo;
+            Bytes captured = Bytes.ofLong(value.get());
+            captures.release();
+            return out -> {
+                mayWrite.join();
+                captured.writeTo(out);
+            };
         }
 
         @Override
