@@ -222,7 +222,9 @@ public final class Client implements GroupCalls, AutoCloseable {
             ClientRequest.Builder request, Calls.Target target, Duration timeout, Function<Calls.Answer, T> decode) {
         long start = host.nanoTime();
         CompletableFuture<Calls.Answer> answer = new CompletableFuture<>();
-        Request<T> call = new Request<>(request.getQuery().getQuery().size()) {
+        // Each subscription always has one request, and their number has a limit of its own.
+        boolean isCounted = !request.getFeed().hasFrom();
+        Request<T> call = new Request<>(request.getQuery().getQuery().size(), isCounted) {
             @Override
             void begin(long nowNanos) {
                 calls.add(request, target, answer, nanosOf(timeout), start, nowNanos);

@@ -18,7 +18,13 @@ abstract class Request<T> implements Surroundings.Action<RuntimeException> {
     private @Nullable Throwable failure;
 
     Request(int bytes) {
+        this(bytes, true);
+    }
+
+    /** @param isCounted whether it takes a place among the pending requests */
+    Request(int bytes, boolean isCounted) {
         this.bytes = bytes;
+        isReleased = !isCounted;
     }
 
     /** Begins the work. Client lane. */

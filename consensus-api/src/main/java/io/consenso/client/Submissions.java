@@ -44,15 +44,17 @@ final class Submissions {
     boolean add(Request<?> request) {
         boolean mustWake;
         synchronized (this) {
-            ConsensusException refusal = refusal(request.bytes);
+            ConsensusException refusal = refusal(request);
             if (refusal != null) {
                 // The future has no callbacks yet.
                 request.future.completeExceptionally(refusal);
                 return false;
             }
             waiting.add(request);
-            pending++;
-            pendingBytes += request.bytes;
+            if (!request.isReleased) {
+                pending++;
+                pendingBytes += request.bytes;
+            }
             mustWake = !Thread.currentThread().equals(collector) && needsWakeUp();
         }
         if (mustWake) {
@@ -62,9 +64,12 @@ final class Submissions {
         return true;
     }
 
-    private @Nullable ConsensusException refusal(int bytes) {
+    private @Nullable ConsensusException refusal(Request<?> request) {
+        int bytes = request.bytes;
         if (isClosed) {
             return closed();
+        } else if (request.isReleased) {
+            return null;
         } else if (bytes > requestBytesMax) {
             return new ConsensusException.TooLarge("a request of " + bytes + " bytes is longer than a frame");
         } else if (pending >= options.pendingMax()

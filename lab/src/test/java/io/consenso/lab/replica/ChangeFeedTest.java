@@ -12,6 +12,7 @@ import io.consenso.FeedEvent;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.TypedGroup;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -169,5 +170,50 @@ class ChangeFeedTest extends NotesTest {
         node(REMOTE).run(client()::close);
         run(3_000);
         assertThat(List.of(local.failure, remote.failure)).allMatch(ConsensusException.Halted.class::isInstance);
+    }
+
+    @Test
+    void waitingRemoteSubscribersTakeNoPlaceOfAQuery() {
+        options.pendingMax(4, 1 << 20);
+        clientOptions = clientOptions.withPendingMax(4, 1 << 20);
+        PeerId leader = start(3, 1);
+        List<Recorder> recorders = IntStream.range(0, 12)
+                .mapToObj(i -> subscribe(REMOTE, EventPosition.FIRST, 1))
+                .toList();
+
+        CompletableFuture<String> size = typed(REMOTE, group -> group.query("size"));
+        run(50);
+        assertThat(size).isCompletedWithValue("0");
+        note(leader, 0, 1);
+        run(50);
+        assertThat(recorders)
+                .allSatisfy(recorder -> assertThat(recorder.texts()).containsExactly("0"));
+    }
+
+    @Test
+    void aSubscriberLearnsWhyItsReplicaHasHalted() {
+        PeerId leader = start(3, 1);
+        PeerId follower = others(leader).get(0);
+        Recorder waiting = subscribe(follower, EventPosition.FIRST, 10);
+
+        node(follower).disk().failNextWrite(new IOException("expected by the test"));
+        note(leader, 0, 1);
+        run(3_000);
+
+        assertThat(List.of(waiting.failure, subscribe(follower, EventPosition.FIRST, 1).failure))
+                .allSatisfy(failure -> assertThat(failure)
+                        .isInstanceOf(ConsensusException.Halted.class)
+                        .hasMessageContaining("expected by the test"));
+    }
+
+    @Test
+    void aPositionOfAGroupWithoutAnIdCanBeStored() {
+        options.libraryVersion(2);
+        PeerId leader = start(3, 1);
+        note(leader, 0, 3);
+        String stored =
+                subscribe(REMOTE, EventPosition.FIRST, 1).events.get(0).next().toString();
+
+        assertThat(subscribe(REMOTE, EventPosition.parse(stored), 5).texts()).isEqualTo(numbers(1, 3));
     }
 }

@@ -11,17 +11,32 @@ import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.StateDigest;
 import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.testkit.simulation.FrameFilter;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DivergenceTest extends NotesTest {
     private final Map<PeerId, List<Divergence>> told = new HashMap<>();
+
+    private String replySuffix = "";
+
+    @Override
+    Notes machine(PeerId peer) {
+        Notes notes = new Notes();
+        notes.replySuffix = replySuffix;
+        return notes;
+    }
 
     private PeerId startListening(int size) {
         prepare(size, 1);
@@ -155,5 +170,99 @@ class DivergenceTest extends NotesTest {
         assertThatThrownBy(this::check)
                 .isInstanceOf(ConsensusException.ChangeRefused.class)
                 .hasMessageContaining("version 3");
+    }
+
+    @Test
+    void anErrorOfTheSnapshotFailsOnlyTheCheck() {
+        PeerId leader = startListening(3);
+        cluster.peers()
+                .forEach(peer -> cluster.machine(peer).onSnapshot = () -> {
+                    throw new OutOfMemoryError("expected by the test");
+                });
+
+        assertThat(check()).allMatch(digest -> digest.problem().isPresent());
+        assertThat(cluster.halted()).isEmpty();
+        note(leader, 20, 21);
+    }
+
+    @Test
+    void aMemberWhoseSnapshotIsAtTheEntryOfACheckSaysSo() {
+        PeerId leader = startListening(3);
+        PeerId follower = others(leader).get(0);
+        check();
+        long index = checkpoint(follower).index();
+        cluster.crash(follower);
+        cluster.restart(follower);
+        run(2_000);
+
+        Client client = client();
+        assertThat(cluster.await(node(REMOTE).call(() -> client.admin().checked(follower, index)), SOON)
+                        .problem())
+                .isPresent();
+    }
+
+    @Test
+    void aCancelledCheckHasNoDigestAlthoughTheStateIgnoresErrors() {
+        options.trailingEntries(0);
+        PeerId leader = startListening(3);
+        PeerId slow = others(leader).get(0);
+        for (PeerId peer : cluster.peers()) {
+            cluster.machine(peer).viewWriter = Optional.of(out -> {
+                node(peer).takes(Duration.ofSeconds(peer.equals(slow) ? 10 : 0));
+                new PrintStream(out, false, StandardCharsets.UTF_8).writeBytes(new byte[10_000]);
+            });
+        }
+        check();
+        simulation.network().isolate(slow);
+        note(leader, 20, 22);
+        others(slow).forEach(this::checkpoint);
+        simulation.network().heal();
+        run(15_000);
+
+        assertThat(cluster.machine(slow).restores).isEqualTo(1);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void aWitnessCausesNoSearch() {
+        prepare(3, 1);
+        cluster.witnesses(cluster.peer(3)).start();
+        cluster.awaitLeader(SOON);
+        List<PeerId> reporters = new ArrayList<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (Envelope.Kind.DIGESTS.isOf(frame)) {
+                reporters.add(from);
+            }
+            return FrameFilter.Verdict.DELIVER;
+        });
+        for (int second = 0; second < 4; second++) {
+            note(cluster.peer(1), 0, 3);
+            run(1_000);
+        }
+
+        assertThat(reporters).isEmpty();
+    }
+
+    @Test
+    void aHigherVersionOfTheApplicationEndsTheDifferenceThatItsNewRepliesHaveCaused() {
+        options.haltOnDivergence(false);
+        startListening(3);
+        cluster.options(options.version(2).build());
+        replySuffix = " notes";
+        for (PeerId peer : cluster.peers()) {
+            checkpoint(peer);
+            cluster.crash(peer);
+            cluster.restart(peer);
+            run(3_000);
+            note(peer, 0, 3);
+        }
+        for (int second = 0; second < 12; second++) {
+            note(cluster.peer(1), 0, 1);
+            run(1_000);
+        }
+
+        assertThat(told).isNotEmpty();
+        assertThat(cluster.peers())
+                .allSatisfy(peer -> assertThat(replica(peer).divergences()).isEmpty());
     }
 }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -38,6 +39,15 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
     final Set<View> openViews = new HashSet<>();
     final Map<String, Long> timeOf = new HashMap<>();
     int restores;
+
+    /** Runs at the beginning of {@link #snapshot}. */
+    Runnable onSnapshot = () -> {};
+
+    /** Writes the views in place of their notes. */
+    Optional<Snapshot> viewWriter = Optional.empty();
+
+    /** Follows each reply to a command. */
+    String replySuffix = "";
 
     Notes() {
         super(SCHEMA);
@@ -78,7 +88,7 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
             }
             default -> {}
         }
-        return String.valueOf(notes.size());
+        return notes.size() + replySuffix;
     }
 
     @Override
@@ -90,6 +100,7 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
 
     @Override
     public Snapshot snapshot() {
+        onSnapshot.run();
         return Bytes.ofUtf8(String.join("\n", notes))::writeTo;
     }
 
@@ -121,7 +132,7 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
 
         @Override
         public boolean writeTo(OutputStream out) throws IOException {
-            Bytes.ofUtf8(String.join("\n", seen)).writeTo(out);
+            viewWriter.orElse(Bytes.ofUtf8(String.join("\n", seen))::writeTo).writeTo(out);
             return true;
         }
 

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 abstract class NotesTest extends ClusterTest<Notes> {
     static final PeerId REMOTE = PeerId.of("remote");
 
+    ClientOptions clientOptions = ClientOptions.defaults();
     private Client client;
 
     NotesTest() {
@@ -46,8 +47,7 @@ abstract class NotesTest extends ClusterTest<Notes> {
             SimulatedNode process = node(REMOTE);
             process.start();
             run(1);
-            process.run(
-                    () -> client = Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()));
+            process.run(() -> client = Client.open(process.transport(), GROUP, clientOptions, process.host()));
             run(1);
         }
         return client;

@@ -96,4 +96,33 @@ class TimerTest extends NotesTest {
                 .hasMessageContaining("too many timers");
         execute(leader, "in 1000000 t0 " + command);
     }
+
+    @Test
+    void aTimerFiresIfTheLeaderOfASleepingGroupIsCutOff() {
+        PeerId leader = start(3, 1);
+        execute(leader, "in 100000 a note awake");
+        run(30_000);
+        simulation.network().isolate(leader);
+        run(80_000);
+
+        assertThat(others(leader))
+                .allSatisfy(peer -> assertThat(cluster.machine(peer).texts()).containsExactly("awake"));
+    }
+
+    @Test
+    void aWitnessFollowsASnapshotWithTimers() {
+        options.trailingEntries(0);
+        prepare(3, 1);
+        PeerId witness = cluster.peer(3);
+        cluster.witnesses(witness).start();
+        cluster.awaitLeader(SOON);
+        cluster.crash(witness);
+        execute(cluster.peer(1), "in 5000 a note once");
+        others(witness).forEach(this::checkpoint);
+        cluster.restart(witness);
+        run(6_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.machine(cluster.peer(1)).texts()).containsExactly("once");
+    }
 }

@@ -242,8 +242,10 @@ final class Applier {
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
         }
-        if (!Format.DIGESTS.isPartOf(version)
-                && Format.DIGESTS.isPartOf(batch.version().orElseThrow())) {
+        Version raised = version.union(batch.version().orElseThrow());
+        // Builds of the application may have given different replies while they were mixed.
+        boolean isNewBuild = raised.application() > version.application();
+        if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(version))) {
             digest.begin();
         }
         raise(batch.version().orElseThrow(), atIndex);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.ReplicatedState;
@@ -115,7 +116,7 @@ public final class ApplyLane {
         void digested(long index, int digest, boolean isCanonical);
 
         /** The state machine applies nothing any more. */
-        void stopped();
+        void stopped(ConsensusException.Halted reason);
     }
 
     public ApplyLane(
@@ -379,6 +380,7 @@ public final class ApplyLane {
         reach(snapshot.meta().index(), snapshot.meta().epoch());
         digest.reached(appliedIndex, host.nanoTime());
         features.publish(appliedIndex);
+        check.passed(appliedIndex);
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
@@ -387,7 +389,7 @@ public final class ApplyLane {
         queries.close();
         check.close();
         lane.execute(() -> {
-            stop();
+            stop(ReplicaContext.closedFault());
             replyMemory.close();
             features.afterLastView(capture::closeState);
             closed = true;
@@ -398,18 +400,18 @@ public final class ApplyLane {
     }
 
     /** Stops applying entries and fails waiting queries, but does not end the lane. Any thread. */
-    public void halt() {
-        lane.execute(this::stop);
+    public void halt(ConsensusException.Halted reason) {
+        lane.execute(() -> stop(reason));
     }
 
-    private void stop() {
+    private void stop(ConsensusException.Halted reason) {
         stopped = true;
         refuseAll();
         check.cancel();
         alarm.set(Long.MAX_VALUE);
         features.outdateViews();
-        features.feed().ifPresent(feed -> feed.stop(ReplicaContext.closedFault()));
-        events.stopped();
+        features.feed().ifPresent(feed -> feed.stop(reason));
+        events.stopped(reason);
     }
 
     private void refuseAll() {
@@ -463,6 +465,7 @@ public final class ApplyLane {
                 apply(entries.get(i));
             }
             features.publish(appliedIndex);
+            check.passed(appliedIndex);
             alarm.set(applier.timerDueMillis());
             serveGranted();
             executeIfDue();
@@ -538,7 +541,9 @@ public final class ApplyLane {
     }
 
     private void fail(Throwable cause) {
-        stop();
+        // First, because the rest needs memory.
+        stopped = true;
+        stop(context.haltedFault(cause));
         events.fault(cause);
     }
 

@@ -46,6 +46,9 @@ public final class StateCheck {
 
     private volatile boolean holdsSnapshot;
 
+    /** No check up to this entry will begin any more. */
+    private volatile long passedIndex;
+
     /** Receives the outcomes of checks, on any thread. */
     interface Events {
         /**
@@ -73,21 +76,22 @@ public final class StateCheck {
         return next.copy();
     }
 
-    /**
-     * Returns the outcome of the check at this entry. Any thread.
-     *
-     * @param appliedIndex read before this call
-     */
-    public synchronized CheckReply outcome(long index, long appliedIndex) {
+    /** Returns the outcome of the check at this entry. Any thread. */
+    public synchronized CheckReply outcome(long index) {
         CheckReply.Builder reply = CheckReply.newBuilder().setIndex(index);
         if (last.getIndex() == index) {
             return last;
         } else if (last.getIndex() > index) {
             reply.setProblem("a newer check has begun");
-        } else if (appliedIndex > index) {
-            reply.setProblem("it has restored a snapshot after that entry");
+        } else if (passedIndex >= index) {
+            reply.setProblem("it has skipped that entry by a snapshot, or the entry is no check");
         }
         return reply.build();
+    }
+
+    /** Records that the state is at this entry, after a check in it has begun. */
+    void passed(long index) {
+        passedIndex = index;
     }
 
     /** A state machine need not support two snapshots at a time. */
@@ -118,8 +122,9 @@ public final class StateCheck {
                 task.snapshot = machine.snapshot();
                 holdsSnapshot = true;
             }
-        } catch (Exception e) {
-            task.failure = e;
+        } catch (Throwable t) {
+            // The state is intact. If the replica halted, all would, and again after each restart.
+            task.failure = t;
         }
         synchronized (this) {
             // A closed lane would drop the task, and with it the view.
@@ -163,7 +168,7 @@ public final class StateCheck {
         private final MessageDigest digest = sha256();
         private Views.@Nullable Shared view;
         private ReplicatedState.@Nullable Snapshot snapshot;
-        private @Nullable Exception failure;
+        private @Nullable Throwable failure;
 
         Task(long index, boolean hasStream) {
             this.index = index;
@@ -188,7 +193,7 @@ public final class StateCheck {
             }
         }
 
-        private void digest(CheckReply.Builder outcome) throws Exception {
+        private void digest(CheckReply.Builder outcome) throws Throwable {
             if (failure != null) {
                 throw failure;
             }
@@ -204,6 +209,8 @@ public final class StateCheck {
                 snapshot.writeTo(out);
             }
             out.flush();
+            // A PrintStream, for example, hides the exception of a write.
+            requireWanted();
             byte[] value = digest.digest();
             finish(outcome.setDigest(HexFormat.of().formatHex(value, 0, SHOWN_BYTES)));
             events.digested(index, ByteBuffer.wrap(value).getInt(), isCanonical);
@@ -216,10 +223,14 @@ public final class StateCheck {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
+            requireWanted();
+            digest.update(bytes, offset, length);
+        }
+
+        private void requireWanted() throws IOException {
             if (wanted != index) {
                 throw new IOException("the check is cancelled");
             }
-            digest.update(bytes, offset, length);
         }
 
         private void release() {

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A digest of all results of a replica up to each entry: whether each command was rejected, its reply, and its effects.
  * Once two replicas differ, all their later digests do. It begins at the entry that gives the group version 3 of the
- * library, and snapshots contain it. The digests of the last seconds stay, so that the first difference can be found.
+ * library, and again when the version of the application rises. Snapshots contain it.
+ *
+ * <p>The digests of the last seconds stay, so that the first difference can be found.
  */
 public final class RunningDigest {
     private static final int KEPT_MAX = 32_768;
@@ -33,10 +35,9 @@ public final class RunningDigest {
     private long markIndex;
     private long markNanos;
 
-    /** Begins the digest, at the same entry on all replicas. Apply lane. */
+    /** Begins the digest anew, at the same entry on all replicas. {@link #reached} must follow. Apply lane. */
     public void begin() {
-        isRunning = true;
-        value = 0;
+        restore(OptionalLong.of(0));
     }
 
     /** Apply lane. */

@@ -81,8 +81,9 @@ public final class LoopEnd {
         if (ended || cause == null) {
             return;
         }
-        end(new ConsensusException.Halted("replica " + context.name() + " halted: " + cause, cause));
-        parts.apply().halt();
+        ConsensusException.Halted reason = context.haltedFault(cause);
+        end(reason);
+        parts.apply().halt(reason);
         context.callbacks().tell(listener -> listener.onHalted(cause));
         LOG.error("{}: halted", context.name(), cause);
         tellPeers();

@@ -120,7 +120,9 @@ public final class Operations {
         Progress progress = current.progress();
         return kind.isSettled(progress.commitIndex(), tail.lastIndex())
                 && requests.isIdle()
-                && (isSteady || (isIdle() && !isInTransition(progress)));
+                && (isSteady || (isIdle() && !isInTransition(progress)))
+                // A follower must find out if the leader, which would fire the timer, is gone.
+                && !parts.apply().isTimerDue();
     }
 
     private boolean isInTransition(Progress progress) {

@@ -33,6 +33,11 @@ public record ReplicaContext(
         return new ConsensusException.Halted("this replica has stopped");
     }
 
+    /** Returns the failure of the requests of a replica that halts for this cause. */
+    public ConsensusException.Halted haltedFault(Throwable cause) {
+        return new ConsensusException.Halted("replica " + name() + " halted: " + cause, cause);
+    }
+
     public PeerId self() {
         return node.self();
     }

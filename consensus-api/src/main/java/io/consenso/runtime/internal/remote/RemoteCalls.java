@@ -27,6 +27,7 @@ final class RemoteCalls {
     private static final int FINISHED_MAX = 1_024;
 
     private static final int ADMIN_CALLS_MAX = 1_024;
+    private static final int FEED_CALLS_MAX = 16_384;
     private static final int AWAITED_MAX = 4_096;
 
     /** The decoded request, its futures and their callbacks. */
@@ -41,6 +42,9 @@ final class RemoteCalls {
 
     /** Separate from the queries, so that an administrator can reach a replica on which many of them wait. */
     private final CallLimit adminCalls;
+
+    /** Separate from the queries, because each idle subscriber has one. */
+    private final CallLimit feedCalls;
 
     private volatile boolean isClosed;
 
@@ -59,6 +63,7 @@ final class RemoteCalls {
         ReplicaOptions options = context.options();
         queries = new CallLimit(options.pendingCommandsMax(), options.pendingBytesMax());
         adminCalls = new CallLimit(ADMIN_CALLS_MAX, options.pendingBytesMax());
+        feedCalls = new CallLimit(FEED_CALLS_MAX, options.pendingBytesMax());
     }
 
     static boolean isChange(ClientRequest request) {
@@ -105,7 +110,7 @@ final class RemoteCalls {
     }
 
     private boolean admit(Id id, Call call, ClientRequest request, int frameBytes) {
-        CallLimit limit = request.hasQuery() || request.hasFeed() ? queries : adminCalls;
+        CallLimit limit = request.hasQuery() ? queries : request.hasFeed() ? feedCalls : adminCalls;
         if (!limit.tryAcquire(frameBytes)) {
             return refuse(id, request, false);
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
+import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.LogPosition;
@@ -286,8 +287,8 @@ final class ReplicaAssembly {
         }
 
         @Override
-        public void stopped() {
-            subscriptions.ifPresent(open -> open.stop(ReplicaContext.closedFault()));
+        public void stopped(ConsensusException.Halted reason) {
+            subscriptions.ifPresent(open -> open.stop(reason));
         }
     }
 }

@@ -159,7 +159,7 @@ public final class RunningReplica implements ServedReplica {
             return CheckReply.newBuilder().setProblem("it is a witness").build();
         }
         boolean hasHalted = loop.fault().isPresent();
-        CheckReply outcome = apply.check().outcome(index, apply.appliedIndex());
+        CheckReply outcome = apply.check().outcome(index);
         return hasHalted && !outcome.hasDigest()
                 ? outcome.toBuilder().setProblem("it has halted").build()
                 : outcome;
