@@ -128,23 +128,23 @@ final class DigestChecks<S extends ReplicatedState> {
         }
     }
 
+    /** A replica may first name a later entry, until the digests of the victim have arrived. */
     private boolean isFound() {
         return cluster.isHalted(victim)
                 && cluster.peersWithData().stream()
-                        .anyMatch(peer -> !peer.equals(victim)
-                                && divergences.reportedBy(peer).isPresent());
+                        .filter(peer -> !peer.equals(victim))
+                        .flatMap(peer -> divergences.reportedBy(peer).stream())
+                        .anyMatch(found -> found.index() == index && (found.isFirst() || found.isOfState()));
     }
 
     private void requireFound(boolean isOfState) {
-        group.require(
-                isFound(), "digest: " + victim + " differs in entry " + index + ", but does not halt or is not named");
+        String difference = "digest: " + victim + " differs in entry " + index + ", but ";
         for (PeerId peer : cluster.peersWithData()) {
-            divergences
-                    .reportedBy(peer)
-                    .ifPresent(found -> group.require(
-                            found.index() == index && found.isOfState() == isOfState && (isOfState || found.isFirst()),
-                            "digest: " + victim + " differs in entry " + index + ", but " + peer + " reports that "
-                                    + found));
+            divergences.reportedBy(peer).ifPresent(found -> {
+                boolean isTrue = found.isFirst() ? found.index() == index : found.index() >= index;
+                group.require(isTrue && found.isOfState() == isOfState, difference + peer + " reports that " + found);
+            });
         }
+        group.require(isFound(), difference + "does not halt, or no other replica names that entry");
     }
 }
