@@ -71,7 +71,7 @@ final class StateMachineModel implements Model<StateMachineModel.State> {
         try {
             return Step.of(state, machine.query(asked));
         } catch (Exception e) {
-            return new Step<>(state, Optional.empty());
+            return Step.of(state, History.rejection(Rejected.by(e)));
         }
     }
 

@@ -83,9 +83,11 @@ final class RegisterFiles implements DiskState {
     @Override
     public void entryApplied() throws IOException {
         for (String key : changed) {
-            append(RegisterMachine.put(
-                            key, registers.query(RegisterMachine.get(key)).toUtf8())
-                    .toUtf8());
+            Bytes value = registers.query(RegisterMachine.get(key));
+            // A command that changes nothing must not create the register.
+            if (!value.isEmpty()) {
+                append(RegisterMachine.put(key, value.toUtf8()).toUtf8());
+            }
         }
         changed.clear();
         if (journalBytes > JOURNAL_BYTES_MAX) {

@@ -188,7 +188,7 @@ record Environment(
         }
         ReplicaOptions.Builder fitting = options.toBuilder()
                 .snapshotChunkBytes(Math.max(options.snapshotChunkBytes(), CHUNK_BYTES_MIN))
-                .feedBytesMax(1L << (10 + 2 * random.nextInt(isSlow() ? 2 : 4)));
+                .feedBytesMax(1L << (8 + 2 * random.nextInt(isSlow() ? 3 : 5)));
         if (machines.hasFiles() && !hasLongReplies() && !hasSmallLimits()) {
             fitting.snapshotEvery(16L << random.nextInt(5), 1 << 20, Duration.ofHours(1));
         }

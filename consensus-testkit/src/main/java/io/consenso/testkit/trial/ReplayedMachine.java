@@ -17,7 +17,6 @@ import io.consenso.testkit.machine.Standalone;
 import io.consenso.testkit.simulation.TemporaryFiles;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +65,7 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         try {
             return Step.of(state, running.driver().query(operation.asked(), index));
         } catch (Exception e) {
-            return new Step<>(state, Optional.empty());
+            return Step.of(state, History.rejection(ConsensusException.Rejected.by(e)));
         }
     }
 

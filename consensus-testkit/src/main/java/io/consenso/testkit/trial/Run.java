@@ -205,6 +205,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                         remote.injectFaults(cluster.peers(), trial.faultyFor().toNanos()));
         cluster.start();
         groups.forEach(group -> group.clients().start());
+        if (machines.hasViews()) {
+            new LocalScans(cluster, nodes.application()).start();
+        }
     }
 
     /** If some replicas start late, the others form the groups without them in half of the runs. */

@@ -11,6 +11,7 @@ import io.consenso.GroupCalls;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the feed of a group through one subscription after the other, on members or through the remote client. It must
  * get every event once and in order, and only as many as it has requested. It may lose only events that a replica need not
- * keep.
+ * keep. Some subscriptions go back to an earlier position.
  */
 final class Subscriber {
     /** The tag of an event and its position. */
@@ -36,6 +37,7 @@ final class Subscriber {
 
     private static final int CALLS_PER_DELAY = 20;
     private static final int DELAY_MILLIS_BITS = 13;
+    private static final int SUBSCRIPTIONS_PER_REWIND = 3;
     private static final int RETRY_MILLIS_MAX = 500;
 
     private final Simulation simulation;
@@ -46,6 +48,7 @@ final class Subscriber {
     private final Function<RandomGenerator, Contact> contacts;
     private final RandomGenerator random;
     private final boolean isSlow;
+    private final List<Passed> passed = new ArrayList<>(List.of(new Passed(EventPosition.FIRST, 0)));
     private EventPosition position = EventPosition.FIRST;
     private @Nullable Subscription current;
     private boolean isStopped;
@@ -55,6 +58,8 @@ final class Subscriber {
 
     /** How many events there were when the last loss was reported; -1 if an event has arrived since. */
     private int eventsAtLoss = -1;
+
+    private record Passed(EventPosition position, int next) {}
 
     /**
      * The feed as it must be.
@@ -96,6 +101,12 @@ final class Subscriber {
         if (!contact.node().isUp()) {
             start();
             return;
+        }
+        if (!application.isCalm() && random.nextInt(SUBSCRIPTIONS_PER_REWIND) == 0) {
+            Passed earlier = passed.get(random.nextInt(passed.size()));
+            position = earlier.position();
+            next = earlier.next();
+            eventsAtLoss = -1;
         }
         Subscription subscription = new Subscription(contact.node());
         current = subscription;
@@ -141,6 +152,7 @@ final class Subscriber {
         eventsAtLoss = -1;
         next = (int) number + 1;
         position = EventPosition.parse(event.next().toString());
+        passed.add(new Passed(position, next));
         application.count("events received");
     }
 
@@ -185,6 +197,9 @@ final class Subscriber {
                 cancel();
             } else {
                 request();
+            }
+            if (!application.isCalm()) {
+                later(Duration.ofMillis(1L << random.nextInt(8, DELAY_MILLIS_BITS + 1)), this::cancel);
             }
         }
 

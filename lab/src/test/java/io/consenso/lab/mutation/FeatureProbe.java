@@ -7,7 +7,6 @@ import io.consenso.testkit.machine.FeaturedRegisters;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload;
-import java.time.Duration;
 
 /** Runs one trial of registers with files, views, timers and a feed. */
 final class FeatureProbe extends SeedProbe {
@@ -15,7 +14,7 @@ final class FeatureProbe extends SeedProbe {
     <M> void run(TestedEngine<M> engine, long seed) {
         Trial.of(engine.factory(), () -> FeaturedRegisters.of(new RegisterMachine(), FeaturedRegisters.Features.ALL))
                 .replicas(3)
-                .faultyFor(Duration.ofSeconds(10))
+                .clients(8)
                 .workload(Workload.registers(6))
                 .electionTimeout(engine.timeout())
                 .comparingWholeStates()

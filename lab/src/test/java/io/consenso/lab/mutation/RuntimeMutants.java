@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.mutation;
 
+import io.consenso.ConsensusException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -37,6 +38,7 @@ final class RuntimeMutants {
                         TimerMutants.all(),
                         IdentityMutants.all(),
                         RepairMutants.all(),
+                        DirectoryMutants.all(),
                         MembershipMutants.runtime(),
                         OperationMutants.all())
                 .flatMap(List::stream)

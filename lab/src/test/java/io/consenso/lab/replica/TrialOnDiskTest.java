@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
+import io.consenso.ConsensusException;
 import io.consenso.DiskStateMachine;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
@@ -86,7 +87,9 @@ class TrialOnDiskTest {
         return trial.replicas(3)
                 .clients(2)
                 .faultyFor(Duration.ofSeconds(5))
-                .workload(Workload.commands(SCHEMA, random -> random.nextLong(1, 10)));
+                .workload((random, client) -> random.nextInt(10) == 0
+                        ? Workload.Request.query("", SCHEMA, Bytes.EMPTY)
+                        : Workload.commands(SCHEMA, drawn -> drawn.nextLong(1, 10)).next(random, client));
     }
 
     private static void passesWithAFailedDisk(Trial<?> trial) {
@@ -161,6 +164,11 @@ class TrialOnDiskTest {
             } catch (IOException e) {
                 return failed(e);
             }
+        }
+
+        @Override
+        protected Long answer(Bytes query) {
+            throw new ConsensusException.Rejected("there is nothing to ask");
         }
 
         abstract long failed(IOException e);
