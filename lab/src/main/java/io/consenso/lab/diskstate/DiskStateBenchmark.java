@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.state.TableView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,9 @@ public final class DiskStateBenchmark implements Callable<Integer> {
             description = "Where the data is kept meanwhile; the temporary directory by default.")
     private Path parent = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(names = "--snapshot-mib", description = "The log between two snapshots; that of the library by default.")
+    private long snapshotMebibytes = ReplicaOptions.defaults().snapshotBytes() >> 20;
+
     private final int port = LocalCluster.freePorts(1).get(0);
     private Path data;
     private long rowCount;
@@ -71,7 +75,11 @@ public final class DiskStateBenchmark implements Callable<Integer> {
             double small = fillAndRestart(mebibytes / 10);
             double large = fillAndRestart(mebibytes);
             print("restart: %.2f times as long with ten times the state", large / small);
-            try (var sole = new SoleReplica(data, port)) {
+            ReplicaOptions defaults = ReplicaOptions.defaults();
+            ReplicaOptions options = defaults.toBuilder()
+                    .snapshotEvery(defaults.snapshotEntries(), snapshotMebibytes << 20, defaults.snapshotInterval())
+                    .build();
+            try (var sole = new SoleReplica(data, port, options)) {
                 measureSnapshots(sole);
                 measureScan(sole);
                 measureSpace(sole);

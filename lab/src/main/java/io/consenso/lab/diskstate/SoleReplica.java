@@ -9,6 +9,7 @@ import io.consenso.examples.LocalProcess;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -17,19 +18,24 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A group of one replica with {@link Rows}, and the default options. */
+/** A group of one replica with {@link Rows}. */
 final class SoleReplica implements AutoCloseable {
     private final Node node;
     final Replica replica;
     final TypedGroup<Bytes, Long, Long, Bytes> rows;
 
     SoleReplica(Path directory, int port) throws IOException {
+        this(directory, port, ReplicaOptions.defaults());
+    }
+
+    SoleReplica(Path directory, int port, ReplicaOptions options) throws IOException {
         PeerId self = PeerId.of("a");
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         node = Node.start(NettyTransport.bind(self, Map.of(self, address)), RocksStorage.at(directory));
         replica = node.replica("rows")
                 .engine(Raft.engine())
                 .stateMachine(new Rows())
+                .options(options)
                 .start();
         rows = replica.typed(Rows.SCHEMA);
     }
