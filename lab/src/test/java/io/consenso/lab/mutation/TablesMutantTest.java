@@ -1,0 +1,171 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.CommandContext;
+import io.consenso.ConsensusException;
+import io.consenso.Schema;
+import io.consenso.examples.Protocol;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Table;
+import io.consenso.storage.rocksdb.state.TableReader;
+import io.consenso.storage.rocksdb.state.TableView;
+import io.consenso.storage.rocksdb.state.Tables;
+import io.consenso.testkit.trial.Trial;
+import io.consenso.testkit.trial.Workload.Request;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** Trials with a real RocksDB must find each of these bugs of {@link RocksStateMachine}. */
+class TablesMutantTest {
+    private static final Path SOURCES = Path.of("..", "consensus-storage-rocksdb", "src", "main", "java");
+    private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 40);
+    private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
+    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
+
+    private static final List<Mutant> MUTANTS = List.of(
+            mutant(
+                    "rejected-writes-kept",
+                    "A command that throws leaves no change.",
+                    "RocksStateMachine",
+                    "batch().rollBack();",
+                    ""),
+            mutant(
+                    "get-misses-pending-writes",
+                    "A command reads the writes of its entry.",
+                    "IndexedBatch",
+                    "if (value == null) { return database.get",
+                    "if (true) { return database.get"),
+            mutant(
+                    "scan-misses-pending-writes",
+                    "A scan sees the writes of its entry.",
+                    "Scan",
+                    "if (written == null) {",
+                    "if (true) {"),
+            mutant(
+                    "small-batch-not-written",
+                    "Views and captures contain all earlier entries.",
+                    "IndexedBatch",
+                    "if (bytes > 0) {",
+                    "if (bytes > 1000) {"),
+            mutant(
+                    "capture-without-flush",
+                    "A capture contains the memtables, because there is no write-ahead log.",
+                    "StateDatabase",
+                    "List.copyOf(families.values())",
+                    "List.of(handle(OWN_FAMILY))"));
+
+    private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
+        return new Mutant(name, rule, "io/consenso/storage/rocksdb/state/" + file + ".java", original, replacement);
+    }
+
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> everyMutantIsCaught() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        return MUTANTS.stream()
+                .filter(mutant -> mutant.name().matches(ONLY))
+                .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
+                    Optional<String> finding = firstFinding(loader.load(mutant), BUDGET);
+                    System.out.printf(Locale.ROOT, "%-32s %s%n", mutant.name(), finding.orElse("not caught"));
+                    assertThat(finding).as(mutant.rule()).isPresent();
+                }));
+    }
+
+    @Tag("long")
+    @Test
+    void theCodeAsItIsPassesTheSameSeeds() {
+        assertThat(firstFinding(MutantLoader.of(SOURCES).loadUnchanged(), 8)).isEmpty();
+    }
+
+    @Test
+    void everyMutantAppliesToTheSource() {
+        MutantLoader loader = MutantLoader.of(SOURCES);
+        assertThat(MUTANTS)
+                .allSatisfy(mutant ->
+                        assertThatCode(() -> loader.mutatedSource(mutant)).doesNotThrowAnyException());
+    }
+
+    private static Optional<String> firstFinding(ClassLoader classes, int seeds) {
+        return LongStream.range(FIRST_SEED, FIRST_SEED + seeds)
+                .mapToObj(Long::toString)
+                .map(MutantLoader.namesake(classes, Probe.class))
+                .filter(finding -> !finding.isEmpty())
+                .findFirst();
+    }
+
+    /** Runs one trial with this seed; the engines alternate. Returns the finding in one line, or an empty text. */
+    static final class Probe implements Function<String, String> {
+        @Override
+        public String apply(String seed) {
+            long number = Long.parseLong(seed);
+            Protocol protocol = number % 2 == 0 ? Protocol.RAFT : Protocol.PAXOS;
+            try {
+                Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), Sums::new)
+                        .replicas(3)
+                        .clients(3)
+                        .faultyFor(Duration.ofSeconds(5))
+                        .workload((random, client) -> random.nextBoolean()
+                                ? Request.query("", Sums.SCHEMA, Bytes.EMPTY)
+                                : Request.command("", Sums.SCHEMA, random.nextLong(10)))
+                        .runOnce(number);
+                return "";
+            } catch (RuntimeException | AssertionError e) {
+                return "seed " + seed + ": " + Finding.of(e);
+            }
+        }
+    }
+
+    /** Counts each command in its own row and in a total, and halts if they disagree. Rejects 0 halfway. */
+    private static final class Sums extends RocksStateMachine<Long, Bytes, Long, Bytes> {
+        static final Schema<Long, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.LONG, Codec.LONG);
+        static final Table<Long, Long> COUNTS = Table.of("counts", Codec.LONG, Codec.LONG);
+        static final long TOTAL = 100;
+
+        Sums() {
+            super(SCHEMA, COUNTS);
+        }
+
+        @Override
+        protected Long apply(Long key, Tables tables, CommandContext<Long, Bytes> context) {
+            tables.put(COUNTS, key, tables.get(COUNTS, key).orElse(0L) + 1);
+            if (key == 0) {
+                throw new ConsensusException.Rejected("zero");
+            }
+            tables.put(COUNTS, TOTAL, tables.get(COUNTS, TOTAL).orElse(0L) + 1);
+            return total(tables);
+        }
+
+        @Override
+        protected Long answer(Bytes query, TableView view) {
+            return total(view);
+        }
+
+        private static long total(TableReader tables) {
+            long total = tables.get(COUNTS, TOTAL).orElse(0L);
+            long sum = tables.scan(COUNTS.all().until(TOTAL))
+                    .mapToLong(Map.Entry::getValue)
+                    .sum();
+            if (sum != total) {
+                throw new AssertionError("the rows add up to " + sum + ", but the total is " + total);
+            }
+            return total;
+        }
+    }
+}
