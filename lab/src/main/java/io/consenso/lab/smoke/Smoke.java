@@ -66,7 +66,11 @@ public final class Smoke implements Callable<Integer> {
                 new MigrationScenario(true),
                 new DamageScenario(),
                 new SmallVolumeScenario(),
-                new CrowdScenario());
+                new CrowdScenario(),
+                new LedgerKillScenario(),
+                new LedgerMembersScenario(),
+                new LedgerPowerScenario(false),
+                new LedgerPowerScenario(true));
     }
 
     /** A test with real nodes. It throws if it fails. */

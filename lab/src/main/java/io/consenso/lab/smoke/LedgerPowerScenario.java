@@ -1,0 +1,140 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.smoke;
+
+import io.consenso.PeerId;
+import io.consenso.examples.Protocol;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A follower of the ledger loses its power at a step of a capture, or of the installation of a snapshot. A step is a change
+ * or a sync of a file or directory. After each failure, the follower must start and reach the state of the others.
+ */
+final class LedgerPowerScenario implements Smoke.Scenario {
+    private static final String FOLLOWER = "c";
+    private static final int POWER_FAILED = 99;
+
+    /** Both procedures have more steps than this. */
+    private static final int STEPS_MIN = 20;
+
+    private final boolean isEachStep;
+
+    LedgerPowerScenario(boolean isEachStep) {
+        this.isEachStep = isEachStep;
+    }
+
+    @Override
+    public String name() {
+        return "ledger: power loss at " + (isEachStep ? "each" : "one") + " step of a capture and an installation";
+    }
+
+    @Override
+    public boolean isLong() {
+        return isEachStep;
+    }
+
+    @Override
+    public void run(Path launcher, Protocol protocol, Path data) throws Exception {
+        try (var nodes = new LedgerNodes(launcher, protocol, data, 1_000_000)) {
+            nodes.startAll();
+            // An order that fired would add the steps of its log entry.
+            try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
+                audit.start(0);
+                var trial = new Steps(nodes, audit, data.resolve("armed").toAbsolutePath());
+                cut("a capture", trial::failsInCapture);
+                cut("an installation", trial::failsInInstallation);
+                trial.restart(0);
+                audit.finish();
+            }
+        }
+    }
+
+    private interface Procedure {
+        /** Returns false if the procedure ended before this step. */
+        boolean failsAt(int step) throws Exception;
+    }
+
+    private void cut(String name, Procedure procedure) throws Exception {
+        int step = isEachStep ? 1 : ThreadLocalRandom.current().nextInt(1, STEPS_MIN + 1);
+        try {
+            boolean hasFailed = procedure.failsAt(step);
+            while (isEachStep && hasFailed) {
+                hasFailed = procedure.failsAt(++step);
+            }
+            Smoke.require(hasFailed || step > STEPS_MIN, "the power did not fail");
+        } catch (Exception e) {
+            throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
+        }
+        Smoke.print(
+                "  the power failed at %s of %s",
+                isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
+    }
+
+    /**
+     * The disk of the follower counts steps while the file {@code armed} exists. Each procedure begins with a new start of the
+     * follower, and so checks what the one before has left.
+     */
+    private record Steps(LedgerNodes nodes, LedgerAudit audit, Path armed) {
+        boolean failsInCapture(int step) throws Exception {
+            restart(step);
+            Files.createFile(armed);
+            CompletableFuture<Long> taken = nodes.admin.checkpoint(PeerId.of(FOLLOWER));
+            return failsBefore(taken::isDone);
+        }
+
+        boolean failsInInstallation(int step) throws Exception {
+            restart(step);
+            String leader = nodes.leader();
+            String closing = "closing the connection to " + FOLLOWER;
+            long closed = nodes.timesLogged(leader, closing);
+            nodes.process(FOLLOWER).signal("-STOP");
+            LedgerNodes.await(closing, () -> nodes.timesLogged(leader, closing) > closed);
+            transfer(2 * LedgerNodes.TRAILING_ENTRIES);
+            for (String other : nodes.ids()) {
+                if (!other.equals(FOLLOWER)) {
+                    nodes.admin.checkpoint(PeerId.of(other)).get();
+                }
+            }
+            long installed = nodes.timesLogged(FOLLOWER, "snapshot installed");
+            Files.createFile(armed);
+            nodes.process(FOLLOWER).signal("-CONT");
+            return failsBefore(() -> nodes.timesLogged(FOLLOWER, "snapshot installed") > installed);
+        }
+
+        void restart(int step) throws Exception {
+            nodes.process(FOLLOWER).kill();
+            Files.deleteIfExists(armed);
+            nodes.start(
+                    FOLLOWER, Map.of("FAULTY_POWER_ARM", armed.toString(), "FAULTY_POWER_AT", Integer.toString(step)));
+            transfer(3);
+            nodes.requireEqualStates();
+            if (nodes.leader().equals(FOLLOWER)) {
+                nodes.admin.transferLeadership(PeerId.of("a")).get();
+            }
+        }
+
+        private void transfer(int count) throws InterruptedException {
+            for (int i = 0; i < count; i++) {
+                audit.transfer();
+            }
+        }
+
+        private boolean failsBefore(Callable<Boolean> isDone) throws Exception {
+            Process process = nodes.process(FOLLOWER).process();
+            LedgerNodes.await("the end of the procedure", () -> !process.isAlive() || isDone.call());
+            // Old files are deleted in the background. Those are steps too.
+            if (!process.waitFor(1, TimeUnit.SECONDS)) {
+                return false;
+            }
+            Smoke.require(process.exitValue() == POWER_FAILED, "the follower has ended with " + process.exitValue());
+            return true;
+        }
+    }
+}
