@@ -37,7 +37,7 @@ final class LedgerPowerScenario implements Smoke.Scenario {
 
     @Override
     public boolean isLong() {
-        return isEachStep;
+        return true;
     }
 
     @Override
