@@ -195,13 +195,17 @@ class RemoteFeedTest {
     }
 
     @Test
-    void aCommandCompletesAtOnceAndAfterItsChangeIsReported() {
+    void aCommandCompletesAtOnceAndAfterItsChangeHasArrived() {
         start(Protocol.RAFT, options -> options);
         Remote remote = new Remote("remote");
         for (int i = 0; i < 5; i++) {
             cluster.await(remote.put(), Duration.ofMillis(200));
-            simulation.run(Duration.ZERO);
+            // The watcher runs on another lane, so it may be a moment late. It must not need the network.
+            simulation.network().isolate(remote.process.peer());
+            simulation.run(Duration.ofMillis(20));
             assertThat(remote.seen).isEqualTo(written);
+            simulation.network().heal();
+            simulation.run(Duration.ofSeconds(2));
         }
     }
 
