@@ -62,7 +62,7 @@ public abstract class StateMachineContract {
     private static final int COMMANDS_ON_DISK = 40;
 
     /** The state machines that the running test must close. */
-    private static final ThreadLocal<List<HostedMachine>> HOSTED = new ThreadLocal<>();
+    private static final ThreadLocal<List<HostedMachine>> HOSTED = ThreadLocal.withInitial(ArrayList::new);
 
     /** For subclasses. */
     protected StateMachineContract() {}
@@ -136,7 +136,6 @@ public abstract class StateMachineContract {
     }
 
     private void runAndClose(Case test, long seed) throws Exception {
-        HOSTED.set(new ArrayList<>());
         try {
             test.run(workload(seed, COMMANDS), new SplittableRandom(seed));
         } finally {

@@ -93,7 +93,7 @@ final class CheckedEffects implements Effects {
 
     /** Returns what a snapshot must keep of this object. */
     long position() {
-        return (long) steps << Integer.SIZE | events;
+        return ((long) steps << Integer.SIZE) | events;
     }
 
     void restore(long position) {

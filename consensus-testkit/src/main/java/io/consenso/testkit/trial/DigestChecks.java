@@ -57,10 +57,16 @@ final class DigestChecks<S extends ReplicatedState> {
         // With passive replication, the replies are in the log.
         if (drawn == 0 && !(group.group().machine(victim).machine() instanceof PrimaryStateMachine)) {
             findsAWrongReply();
-        } else if (drawn < 3 && trial.comparesWholeStates() && nodes.remote().isPresent()) {
+        } else if (drawn < 3 && canCompareStates() && nodes.remote().isPresent()) {
             findsEqualStates();
             findsAWrongState();
         }
+    }
+
+    /** A state on disk can write itself only through a view. */
+    private boolean canCompareStates() {
+        return trial.comparesWholeStates()
+                && (group.machines().hasViews() || !group.machines().isDiskState());
     }
 
     private void findsAWrongReply() {

@@ -25,6 +25,10 @@ import java.util.function.Consumer;
 final class EffectsCheck {
     private static final int TIMERS_PER_ENTRY_MAX = 1_000;
 
+    /** By time, and then in the order of the calls. */
+    private static final Comparator<Timer> ORDER = Comparator.<Timer>comparingLong(timer -> timer.call.atMillis())
+            .thenComparingLong(timer -> -timer.call.tag());
+
     private final History history;
     private final Consumer<AssertionError> finding;
     private final List<List<EffectCall>> steps = new ArrayList<>();
@@ -32,9 +36,7 @@ final class EffectsCheck {
     private final List<Bytes> events = new ArrayList<>();
     private final Map<Long, Timer> byTag = new HashMap<>();
     private final Map<String, Timer> byName = new HashMap<>();
-    private final NavigableSet<Timer> pending =
-            new TreeSet<>(Comparator.<Timer>comparingLong(timer -> timer.call.atMillis())
-                    .thenComparingLong(timer -> -timer.call.tag()));
+    private final NavigableSet<Timer> pending = new TreeSet<>(ORDER);
     private final List<Timer> ofUnknownEntry = new ArrayList<>();
     private long lastIndex;
     private long lastMillis;
@@ -148,7 +150,7 @@ final class EffectsCheck {
             find(timer + " fires early, in entry " + lastIndex + " at " + lastMillis);
         }
         firstDue(lastMillis, lastIndex)
-                .filter(other -> pending.comparator().compare(other, timer) < 0)
+                .filter(other -> ORDER.compare(other, timer) < 0)
                 .ifPresent(other -> find(timer + " fires before " + other));
     }
 

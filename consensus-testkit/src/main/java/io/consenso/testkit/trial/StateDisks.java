@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -111,10 +110,15 @@ final class StateDisks {
     }
 
     private static boolean isOfDisk(Throwable thrown) {
-        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .takeWhile(cause -> !(cause instanceof ConsensusException.Rejected || cause instanceof CodecException))
-                .anyMatch(IOException.class::isInstance);
+        Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
+            if (cause instanceof IOException
+                    || cause instanceof ConsensusException.Rejected
+                    || cause instanceof CodecException) {
+                return cause instanceof IOException;
+            }
+        }
+        return false;
     }
 
     /** The files of the state machine of one process. */

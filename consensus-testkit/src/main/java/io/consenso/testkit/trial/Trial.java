@@ -7,6 +7,7 @@ import io.consenso.DiskState;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.StateView;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
@@ -146,7 +147,7 @@ public final class Trial<S extends ReplicatedState> {
 
     /**
      * Lets the replicas compare their whole states at the end of some runs, as {@code consenso check} does. Equal states
-     * must write equal bytes.
+     * must write equal bytes, and the views of a {@link DiskState} must implement {@link StateView#writeTo}.
      */
     public Trial<S> comparingWholeStates() {
         comparesWholeStates = true;

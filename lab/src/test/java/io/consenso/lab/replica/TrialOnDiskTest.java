@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A counter in a file, with the mistakes that a trial must explain, and without them. */
@@ -64,6 +65,7 @@ class TrialOnDiskTest {
                 .contains("replicas differ", "stores the applied index and skips commands, their replies are lost");
     }
 
+    @Tag("long")
     @Test
     void aDiskStateThatRepliesWithItsDiskErrorFails() {
         assertThat(firstFailure(Trial.of(Raft.engine(), () -> new OnDisk(Mistake.GOES_ON))))
@@ -75,6 +77,7 @@ class TrialOnDiskTest {
         passesWithAFailedDisk(Trial.of(Raft.engine(), () -> new OnDisk(Mistake.NONE)));
     }
 
+    @Tag("long")
     @Test
     void aStateMachineThatStartsEmptyAndHaltsForErrorsPasses() {
         AtomicInteger told = new AtomicInteger();
@@ -89,7 +92,8 @@ class TrialOnDiskTest {
                 .faultyFor(Duration.ofSeconds(5))
                 .workload((random, client) -> random.nextInt(10) == 0
                         ? Workload.Request.query("", SCHEMA, Bytes.EMPTY)
-                        : Workload.commands(SCHEMA, drawn -> drawn.nextLong(1, 10)).next(random, client));
+                        : Workload.commands(SCHEMA, drawn -> drawn.nextLong(1, 10))
+                                .next(random, client));
     }
 
     private static void passesWithAFailedDisk(Trial<?> trial) {
