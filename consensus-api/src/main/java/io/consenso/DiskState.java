@@ -26,7 +26,7 @@ public interface DiskState {
 
     /**
      * Creates the directory {@code target} with the current state. Link files that {@linkplain #isImmutable never change},
-     * and copy the others. The replica syncs them. Commands wait until this method returns.
+     * and copy the others. Names must be printable ASCII without a backslash. The replica syncs the files. Commands wait until this method returns.
      */
     void capture(Path target) throws IOException;
 

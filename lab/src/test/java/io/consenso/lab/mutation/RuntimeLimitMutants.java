@@ -182,7 +182,7 @@ final class RuntimeLimitMutants {
                 mutant(
                         "exception-in-apply-halts",
                         "An exception of the state machine fails only one command.",
-                        "Applier",
+                        "MachineCalls",
                         "return Reply.rejection(e);",
                         "throw e;",
                         "ReplicaFaultTest#s59_anExceptionOfTheStateMachineIsTheReplyToOneCommandOnEveryReplica"),

@@ -177,7 +177,7 @@ class TrialOnDiskTest {
 
         abstract long failed(IOException e);
 
-        public void close() throws IOException {
+        void closeFile() throws IOException {
             file.close();
             closed.incrementAndGet();
         }
@@ -217,6 +217,11 @@ class TrialOnDiskTest {
         public void restore(InputStream in) throws IOException {
             write(ByteBuffer.wrap(in.readAllBytes()));
         }
+
+        @Override
+        public void close() throws IOException {
+            closeFile();
+        }
     }
 
     private final class OnDisk extends Counter implements DiskStateMachine {
@@ -243,6 +248,11 @@ class TrialOnDiskTest {
                 return -1;
             }
             throw new UncheckedIOException(e);
+        }
+
+        @Override
+        public void close() throws IOException {
+            closeFile();
         }
     }
 }

@@ -34,7 +34,6 @@ import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -48,7 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
-    private static final int TIMERS_PER_ENTRY_MAX = 1_000;
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
@@ -61,6 +59,7 @@ final class Applier {
     private final RemoteSessions remote;
     private final Runnable wake;
     private final Version supported;
+    private final MachineCalls calls;
     private final RunningDigest digest;
     private final @Nullable CommandEffects effects;
     private final @Nullable DiskState disk;
@@ -74,7 +73,6 @@ final class Applier {
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
 
-    private boolean hasRejected;
     private boolean isCheck;
 
     /**
@@ -85,8 +83,7 @@ final class Applier {
             ReplicationStyle replication,
             LocalRequests requests,
             Sessions sessions,
-            RunningDigest digest,
-            @Nullable CommandEffects effects,
+            StateFeatures features,
             Runnable wake) {
         this.context = context;
         this.replication = replication;
@@ -98,8 +95,9 @@ final class Applier {
         this.wake = wake;
         supported = context.version();
         machine = replication.state();
-        this.digest = digest;
-        this.effects = effects;
+        digest = features.digest();
+        effects = features.effects();
+        calls = new MachineCalls(context, replication, digest, effects);
         disk = machine.feature(DiskState.class).orElse(null);
         preparation = replication.newPreparation(sessions, context.options());
     }
@@ -152,7 +150,7 @@ final class Applier {
         long timeMillis = sessions.advanceTo(stampedMillis, expired -> expire(expired, entry));
         // Primary order: an update is valid only for the state that it was computed on.
         boolean isStale = replication.logsUpdates() && batch.base() != changedAt;
-        int ordinal = batch.version().isPresent() ? 0 : fireTimers(entry, timeMillis, batch.seed());
+        int ordinal = batch.version().isPresent() ? 0 : calls.fireTimers(entry, timeMillis, batch.seed());
         boolean closes = false;
         for (int i = 0; i < batch.blocks().size(); i++) {
             CommandBlock block = batch.blocks().get(i);
@@ -184,24 +182,9 @@ final class Applier {
         return isCheck;
     }
 
-    /** Applies the commands of the timers that are due. Returns their number. */
-    private int fireTimers(Entry entry, long timeMillis, long seed) {
-        int fired = 0;
-        for (; effects != null && fired < TIMERS_PER_ENTRY_MAX; fired++) {
-            Timers.Timer timer = effects.pollDue(timeMillis);
-            if (timer == null) {
-                break;
-            }
-            apply(new Command(entry.index(), fired, timeMillis, seed, 0, timer.command()), Bytes.EMPTY);
-        }
-        return fired;
-    }
-
     /** Returns when the next timer is due by the wall clock: {@link Long#MAX_VALUE} if there is none. */
     long timerDueMillis() {
-        long first = effects == null ? Long.MAX_VALUE : effects.firstTimerMillis();
-        // The clock of an earlier leader may have been ahead.
-        return first <= sessions.timeMillis() ? Long.MIN_VALUE : first;
+        return calls.timerDueMillis(sessions.timeMillis());
     }
 
     private boolean isClosing(OpenSession request) {
@@ -268,7 +251,7 @@ final class Applier {
         if (identity.historyId() != before.historyId()) {
             LOG.info("{}: the history {} begins at entry {}", context.name(), identity, atIndex);
             sessions.skipIdsOfEarlierHistories(timeMillis);
-            tell("historyBegan", atIndex, () -> machine.historyBegan(timeMillis));
+            calls.tell("historyBegan", atIndex, () -> machine.historyBegan(timeMillis));
         }
     }
 
@@ -324,7 +307,7 @@ final class Applier {
             }
             Reply reply = block.isRejected(sequence)
                     ? Reply.rejection(companion)
-                    : apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
+                    : calls.apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
             session.applied(sequence, reply);
             changedAt = index;
             if (replies != null) {
@@ -396,61 +379,10 @@ final class Applier {
         wake.run();
     }
 
-    /**
-     * Applies a command. An exception of the state machine is an outcome like a reply. If it halted the replica, all
-     * replicas would halt at this entry again after each restart.
-     */
-    private Reply apply(Command command, Bytes companion) {
-        beginEffects();
-        try {
-            Bytes reply = Objects.requireNonNull(replication.apply(command, companion), "the reply is null");
-            endEffects(true);
-            digest.add(reply);
-            return Reply.of(reply);
-        } catch (Exception e) {
-            endEffects(false);
-            // Without the message, which a new build of the application or of the JVM may word differently.
-            digest.add(-1);
-            if (!hasRejected) {
-                hasRejected = true;
-                LOG.warn(
-                        "{}: the state machine threw at entry {}; later exceptions are reported only to callers",
-                        context.name(),
-                        command.index(),
-                        e);
-            }
-            return Reply.rejection(e);
-        }
-    }
-
     private void expire(long session, Entry entry) {
         remote.end(session);
         changedAt = entry.index();
-        tell("sessionExpired", entry.index(), () -> machine.sessionExpired(session, sessions.timeMillis()));
-    }
-
-    /** Calls a method of the state machine that has no reply, but may have effects. */
-    private void tell(String method, long index, Runnable call) {
-        beginEffects();
-        try {
-            call.run();
-            endEffects(true);
-        } catch (Exception e) {
-            endEffects(false);
-            LOG.warn("{}: the state machine's {}() threw at entry {}", context.name(), method, index, e);
-        }
-    }
-
-    private void beginEffects() {
-        if (effects != null) {
-            effects.begin();
-        }
-    }
-
-    private void endEffects(boolean hasReturned) {
-        if (effects != null) {
-            effects.end(hasReturned);
-        }
+        calls.tell("sessionExpired", entry.index(), () -> machine.sessionExpired(session, sessions.timeMillis()));
     }
 
     /**

@@ -10,7 +10,6 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.runtime.internal.digest.RunningDigest;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
@@ -53,15 +52,12 @@ public final class ApplyLane {
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
-    private final ReplicatedState machine;
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
     private final Applier applier;
     private final StateCapture capture;
     private final QueryRunner queries;
-    private final RunningDigest digest = new RunningDigest();
     private final StateFeatures features;
-    private final StateCheck check;
     private final TimerAlarm alarm;
     private final SnapshotTrigger trigger;
     private final LogTail tail;
@@ -129,28 +125,27 @@ public final class ApplyLane {
             Events events) {
         this.context = context;
         this.replication = replication;
-        machine = replication.state();
-        features = StateFeatures.of(context, replication, digest);
+        ReplicatedState machine = replication.state();
+        host = context.node().host();
+        lane = context.host().lane(context.name() + "-apply");
+        alarm = new TimerAlarm(host, lane, events::wake);
+        features = new StateFeatures(context, replication, alarm, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
-        applier = new Applier(context, replication, requests, sessions, digest, features.effects(), events::wake);
+        applier = new Applier(context, replication, requests, sessions, features, events::wake);
         queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
         this.tail = tail;
         this.requests = requests;
-        host = context.node().host();
-        lane = context.host().lane(context.name() + "-apply");
         applyingCommitted = timed(this::applyCommitted);
         runningHandedOver = timed(this::runHandedOver);
         this.events = events;
         this.trigger = trigger;
-        alarm = new TimerAlarm(host, lane, events::wake);
-        check = new StateCheck(context, machine, features.views(), new FromCheck());
         capture = new StateCapture(
                 context, lane, machine, store, applier, trigger, events, this::applied, this::mayCapture);
     }
 
     private boolean mayCapture() {
-        return !isEnding() && appliedIndex > 0 && !check.holdsSnapshot();
+        return !isEnding() && appliedIndex > 0 && !features.check().holdsSnapshot();
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
@@ -160,31 +155,8 @@ public final class ApplyLane {
         }
     }
 
-    public RunningDigest digest() {
-        return digest;
-    }
-
-    public StateCheck check() {
-        return check;
-    }
-
-    /** Returns the change feed, if the state machine has effects. */
-    public Optional<Feed> feed() {
-        return features.feed();
-    }
-
-    public boolean hasViews() {
-        return features.views().isPresent();
-    }
-
-    /** Returns whether the state machine has effects or views, or lies in files. */
-    public boolean hasFeatures() {
-        return features.isAny();
-    }
-
-    /** Returns whether a timer would fire in an entry with the current time. Any thread. */
-    public boolean isTimerDue() {
-        return alarm.isDue();
+    public StateFeatures features() {
+        return features;
     }
 
     /**
@@ -335,14 +307,14 @@ public final class ApplyLane {
      */
     public void restore(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
         Runnable install = () -> install(snapshot, done, lost);
-        lane.execute(
-                !hasViews()
-                        ? install
-                        : () -> {
-                            isRestoreWaiting = true;
-                            check.cancel();
-                            features.afterLastView(() -> lane.execute(install));
-                        });
+        lane.execute(() -> {
+            if (features.hasViews()) {
+                isRestoreWaiting = true;
+                features.afterLastView(() -> lane.execute(install));
+            } else {
+                install.run();
+            }
+        });
     }
 
     private void install(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
@@ -378,16 +350,15 @@ public final class ApplyLane {
     public void restoreNow(SnapshotStore.Stored snapshot) throws IOException {
         capture.restore(snapshot);
         reach(snapshot.meta().index(), snapshot.meta().epoch());
-        digest.reached(appliedIndex, host.nanoTime());
+        features.digest().reached(appliedIndex, host.nanoTime());
         features.publish(appliedIndex);
-        check.passed(appliedIndex);
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
     public void close() {
         closing = true;
         queries.close();
-        check.close();
+        features.check().close();
         lane.execute(() -> {
             stop(ReplicaContext.closedFault());
             replyMemory.close();
@@ -407,10 +378,7 @@ public final class ApplyLane {
     private void stop(ConsensusException.Halted reason) {
         stopped = true;
         refuseAll();
-        check.cancel();
-        alarm.set(Long.MAX_VALUE);
-        features.outdateViews();
-        features.feed().ifPresent(feed -> feed.stop(reason));
+        features.stop(reason);
         events.stopped(reason);
     }
 
@@ -465,7 +433,6 @@ public final class ApplyLane {
                 apply(entries.get(i));
             }
             features.publish(appliedIndex);
-            check.passed(appliedIndex);
             alarm.set(applier.timerDueMillis());
             serveGranted();
             executeIfDue();
@@ -497,9 +464,9 @@ public final class ApplyLane {
         if (appliedIndex != entry.index()) {
             reach(entry);
         }
-        digest.reached(entry.index(), start);
+        features.digest().reached(entry.index(), start);
         if (entry.kind() == Entry.Kind.COMMANDS && applier.isCheck() && replication.style() != Style.WITNESS) {
-            check.begin(entry.index(), trigger.isInProgress());
+            features.check().begin(entry.index(), trigger.isInProgress());
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.ReplicatedState;
@@ -13,35 +14,72 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a replica that exist only if its state machine asks for them.
- *
- * @param effects null unless the state is an {@link EffectSource}
- * @param views empty unless it is a {@link ViewableState}
- * @param isAny whether it has one of these features or is a {@link DiskState}
+ * What follows the applied position besides the state machine: digests, checks, views, the feed and the alarm for timers.
+ * Apply lane only, unless a method is public.
  */
-record StateFeatures(@Nullable CommandEffects effects, Optional<Views> views, boolean isAny) {
-    /** Attaches the effects to the state. */
-    static StateFeatures of(ReplicaContext context, ReplicationStyle replication, RunningDigest digest) {
+public final class StateFeatures {
+    private final RunningDigest digest = new RunningDigest();
+    private final @Nullable CommandEffects effects;
+    private final Optional<Views> views;
+    private final boolean isAny;
+    private final StateCheck check;
+    private final TimerAlarm alarm;
+
+    /** Attaches the effects to the state, if it is an {@link EffectSource}. */
+    StateFeatures(ReplicaContext context, ReplicationStyle replication, TimerAlarm alarm, StateCheck.Events events) {
         ReplicatedState state = replication.state();
-        Optional<CommandEffects> effects = state.feature(EffectSource.class).map(source -> {
-            CommandEffects created = new CommandEffects(replication.style(), new Feed(context), digest);
-            try {
-                source.attach(created);
-            } catch (Throwable t) {
-                created.feed().close();
-                throw t;
-            }
-            return created;
-        });
-        Optional<Views> views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
-        boolean isAny = effects.isPresent()
-                || views.isPresent()
-                || state.feature(DiskState.class).isPresent();
-        return new StateFeatures(effects.orElse(null), views, isAny);
+        Optional<EffectSource> source = state.feature(EffectSource.class);
+        effects = source.isEmpty() ? null : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), digest));
+        views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
+        isAny = source.isPresent() || views.isPresent() || state.feature(DiskState.class).isPresent();
+        check = new StateCheck(context, state, views, events);
+        this.alarm = alarm;
     }
 
-    Optional<Feed> feed() {
+    private static CommandEffects attach(EffectSource source, CommandEffects effects) {
+        try {
+            source.attach(effects);
+            return effects;
+        } catch (Throwable t) {
+            effects.feed().close();
+            throw t;
+        }
+    }
+
+    public RunningDigest digest() {
+        return digest;
+    }
+
+    public StateCheck check() {
+        return check;
+    }
+
+    /** Returns the change feed, if the state machine has effects. */
+    public Optional<Feed> feed() {
         return effects == null ? Optional.empty() : Optional.of(effects.feed());
+    }
+
+    public boolean hasViews() {
+        return views.isPresent();
+    }
+
+    /** Returns whether the state machine has effects or views, or lies in files. */
+    public boolean isAny() {
+        return isAny;
+    }
+
+    /** Returns whether a timer would fire in an entry with the current time. */
+    public boolean isTimerDue() {
+        return alarm.isDue();
+    }
+
+    @Nullable
+    CommandEffects effects() {
+        return effects;
+    }
+
+    Optional<Views> views() {
+        return views;
     }
 
     /** Call it before the state changes. */
@@ -51,15 +89,24 @@ record StateFeatures(@Nullable CommandEffects effects, Optional<Views> views, bo
         }
     }
 
-    /** Runs the task when no view is open: now, or on the thread that releases the last one. */
+    /** Cancels a check, and runs the task when no view is open: now, or on the thread that releases the last one. */
     void afterLastView(Runnable task) {
+        check.cancel();
         views.ifPresentOrElse(open -> open.afterLast(task), task);
     }
 
-    /** Lets subscribers have the events up to this entry. */
+    /** Shows subscribers and checks that the state is at this entry. */
     void publish(long index) {
         if (effects != null) {
             effects.feed().publish(index);
         }
+        check.passed(index);
+    }
+
+    void stop(ConsensusException.Halted reason) {
+        check.cancel();
+        alarm.set(Long.MAX_VALUE);
+        outdateViews();
+        feed().ifPresent(feed -> feed.stop(reason));
     }
 }

@@ -32,7 +32,7 @@ public final class DigestComparison {
         this.parts = parts;
         this.current = current;
         this.halt = halt;
-        samples = new DigestSamples(parts.apply().digest(), (peer, sample, isEqual) -> {
+        samples = new DigestSamples(parts.apply().features().digest(), (peer, sample, isEqual) -> {
             if (!isEqual || search != null) {
                 search().compared(peer, sample, isEqual);
             }
@@ -72,7 +72,7 @@ public final class DigestComparison {
         DivergenceSearch begun = search;
         if (begun == null) {
             begun = new DivergenceSearch(
-                    parts.context(), parts.apply().digest(), parts.frames()::send, new FromSearch());
+                    parts.context(), parts.apply().features().digest(), parts.frames()::send, new FromSearch());
             search = begun;
         }
         return begun;
@@ -91,7 +91,7 @@ public final class DigestComparison {
 
         @Override
         public boolean hasFeatures() {
-            return parts.apply().hasFeatures();
+            return parts.apply().features().isAny();
         }
 
         @Override

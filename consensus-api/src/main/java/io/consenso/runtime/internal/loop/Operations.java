@@ -122,7 +122,7 @@ public final class Operations {
                 && requests.isIdle()
                 && (isSteady || (isIdle() && !isInTransition(progress)))
                 // A follower must find out if the leader, which would fire the timer, is gone.
-                && !parts.apply().isTimerDue();
+                && !parts.apply().features().isTimerDue();
     }
 
     private boolean isInTransition(Progress progress) {

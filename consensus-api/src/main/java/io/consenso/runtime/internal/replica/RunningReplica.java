@@ -99,7 +99,7 @@ public final class RunningReplica implements ServedReplica {
 
     /** Runs a function on a view of the state. */
     public <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
-        if (setup.kind().hasState() && !apply.hasViews()) {
+        if (setup.kind().hasState() && !apply.features().hasViews()) {
             return CompletableFuture.failedFuture(
                     new ConsensusException.NotSupported("the state machine is no ViewableState"));
         }
@@ -117,14 +117,14 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
-        return apply.feed()
+        return apply.features().feed()
                 .map(feed -> feed.read(from, bytesMax, untilNanos))
                 .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
     }
 
     @Override
     public CompletableFuture<EventPosition> feedEnd() {
-        return apply.feed().isEmpty()
+        return apply.features().feed().isEmpty()
                 ? CompletableFuture.failedFuture(noFeed())
                 : MappedFuture.of(
                         query(Reads.BARRIER, ReadMode.LINEARIZABLE, null), passed -> EventPosition.after(position()));
@@ -147,7 +147,7 @@ public final class RunningReplica implements ServedReplica {
         if (!Format.DIGESTS.isPartOf(apply.version())) {
             throw new IllegalArgumentException("a check needs version 3 of the library on all members");
         }
-        CompletableFuture<Long> logged = apply.check().next();
+        CompletableFuture<Long> logged = apply.features().check().next();
         context.callbacks().failAfter(context.options().requestTimeout(), logged);
         loop.operations().check();
         return logged;
@@ -159,7 +159,7 @@ public final class RunningReplica implements ServedReplica {
             return CheckReply.newBuilder().setProblem("it is a witness").build();
         }
         boolean hasHalted = loop.fault().isPresent();
-        CheckReply outcome = apply.check().outcome(index);
+        CheckReply outcome = apply.features().check().outcome(index);
         return hasHalted && !outcome.hasDigest()
                 ? outcome.toBuilder().setProblem("it has halted").build()
                 : outcome;

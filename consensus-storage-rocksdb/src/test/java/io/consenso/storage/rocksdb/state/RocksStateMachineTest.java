@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -112,7 +113,7 @@ class RocksStateMachineTest {
         }
     }
 
-    private static void compare(TableReader tables, TreeMap<String, Bytes> model, SplittableRandom random) {
+    private static void compare(TableReader tables, NavigableMap<String, Bytes> model, SplittableRandom random) {
         Bytes one = key(random);
         Bytes other = key(random);
         assertThat(tables.get(B, one)).isEqualTo(Optional.ofNullable(model.get(hex(one))));
