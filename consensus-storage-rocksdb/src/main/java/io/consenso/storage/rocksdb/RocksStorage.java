@@ -306,7 +306,8 @@ public final class RocksStorage implements Storage {
     /** {@inheritDoc} New groups are created as by {@link #log}. */
     @Override
     public Optional<Path> stateDirectory(String group) {
-        return Optional.of(StateVolume.directoryIn(snapshotsOf(group, group(group).log().number())));
+        return Optional.of(
+                StateVolume.directoryIn(snapshotsOf(group, group(group).log().number())));
     }
 
     @Override

@@ -135,7 +135,12 @@ final class FeatureMutants {
 
     private static List<Mutant> digests() {
         return List.of(
-                mutant("replies-not-digested", "The digest covers the replies.", "MachineCalls", "digest.add(reply);", ""),
+                mutant(
+                        "replies-not-digested",
+                        "The digest covers the replies.",
+                        "MachineCalls",
+                        "digest.add(reply);",
+                        ""),
                 mutant(
                         "digest-not-in-snapshots",
                         "A restored replica continues the digest of the snapshot.",

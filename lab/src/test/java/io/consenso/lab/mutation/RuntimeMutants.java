@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.mutation;
 
-import io.consenso.ConsensusException;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -25,7 +25,11 @@ final class MachineCalls {
     private final @Nullable CommandEffects effects;
     private boolean hasRejected;
 
-    MachineCalls(ReplicaContext context, ReplicationStyle replication, RunningDigest digest, @Nullable CommandEffects effects) {
+    MachineCalls(
+            ReplicaContext context,
+            ReplicationStyle replication,
+            RunningDigest digest,
+            @Nullable CommandEffects effects) {
         this.context = context;
         this.replication = replication;
         this.digest = digest;

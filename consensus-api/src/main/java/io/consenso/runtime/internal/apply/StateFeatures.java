@@ -29,9 +29,13 @@ public final class StateFeatures {
     StateFeatures(ReplicaContext context, ReplicationStyle replication, TimerAlarm alarm, StateCheck.Events events) {
         ReplicatedState state = replication.state();
         Optional<EffectSource> source = state.feature(EffectSource.class);
-        effects = source.isEmpty() ? null : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), digest));
+        effects = source.isEmpty()
+                ? null
+                : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), digest));
         views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
-        isAny = source.isPresent() || views.isPresent() || state.feature(DiskState.class).isPresent();
+        isAny = source.isPresent()
+                || views.isPresent()
+                || state.feature(DiskState.class).isPresent();
         check = new StateCheck(context, state, views, events);
         this.alarm = alarm;
     }

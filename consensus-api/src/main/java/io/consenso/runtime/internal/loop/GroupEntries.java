@@ -82,7 +82,8 @@ final class GroupEntries {
         if (isCheckWanted) {
             isCheckWanted = false;
             ordering.proposeTick(engine, true);
-        } else if (apply.appliedIndex() >= parts.log().tail().lastIndex() && apply.features().isTimerDue()) {
+        } else if (apply.appliedIndex() >= parts.log().tail().lastIndex()
+                && apply.features().isTimerDue()) {
             ordering.proposeTick(engine, false);
         }
         for (long i = supplier.takeMissingEntries(parts.log().tail().lastIndex()); i > 0; i--) {

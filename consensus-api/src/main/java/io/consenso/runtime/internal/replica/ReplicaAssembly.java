@@ -97,7 +97,8 @@ final class ReplicaAssembly {
         SnapshotTrigger trigger = new SnapshotTrigger(
                 options, context.self(), setup.founders(), context.host().nanoTime());
         apply = new ApplyLane(context, replication, tail, requests, store, trigger, new FromApply());
-        subscriptions = apply.features().feed()
+        subscriptions = apply.features()
+                .feed()
                 .map(feed -> new Subscriptions(
                         context.name(), context.host(), from -> feed.read(from, PAGE_BYTES, Long.MAX_VALUE)));
         // Only a member can be repaired. For others, the store says what is wrong.

@@ -117,7 +117,8 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
-        return apply.features().feed()
+        return apply.features()
+                .feed()
                 .map(feed -> feed.read(from, bytesMax, untilNanos))
                 .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
     }
