@@ -347,14 +347,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 "long replies",
                 environment.hasLongReplies() ? (long) first.group().agreement().size() : 0);
         effects.put("runs that exhaust a budget", budgets.wasExhausted() ? 1L : 0L);
-        for (GroupChecks<S> group : groups) {
-            effects.merge("timers fired", group.group().effects().timersFired(), Long::sum);
-            effects.merge(
-                    "failed disks of state machines",
-                    (long) group.group().disks().failures(),
-                    Long::sum);
-        }
-        effects.put("runs with a state in files", machines.hasFiles() ? 1L : 0L);
+        groups.forEach(group -> countFeatures(group.group(), effects));
         effects.put("replica sleeps", traffic.slept());
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) faults().wiped().size());
@@ -366,6 +359,17 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 "faults of the remote client",
                 nodes.remote().map(RemoteClient::faults).orElse(0L));
         return effects;
+    }
+
+    /** Leaves out what cannot occur with the state machines of this run. */
+    private void countFeatures(Group<S> group, Map<String, Long> effects) {
+        if (machines.hasEffects()) {
+            effects.merge("timers fired", group.effects().timersFired(), Long::sum);
+        }
+        if (machines.hasFiles()) {
+            effects.put("runs with a state in files", 1L);
+            effects.merge("failed disks of state machines", (long) group.disks().failures(), Long::sum);
+        }
     }
 
     @Override
