@@ -84,7 +84,17 @@ final class DigestChecks<S extends ReplicatedState> {
         }
     }
 
+    /** A replica that is writing a snapshot may skip a check, and its caller would have to repeat it. */
+    private void finishSnapshots() {
+        for (PeerId peer : cluster.peersWithData()) {
+            var taken = cluster.checkpoint(peer);
+            group.require(nodes.verdict().passUntil(taken::isDone, group.timeoutsToCatchUp(60)), "digest: " + peer + " takes no snapshot");
+        }
+        nodes.verdict().pass(group.timeouts(1));
+    }
+
     private void findsEqualStates() {
+        finishSnapshots();
         long checked = check();
         Set<String> digests = new TreeSet<>();
         for (PeerId peer : cluster.peersWithData()) {
@@ -109,6 +119,7 @@ final class DigestChecks<S extends ReplicatedState> {
     }
 
     private void findsAWrongState() {
+        finishSnapshots();
         divergences.corrupts(victim);
         group.group().machine(victim).corruptState();
         index = check();
