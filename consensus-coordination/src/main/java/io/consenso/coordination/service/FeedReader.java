@@ -3,6 +3,7 @@
 package io.consenso.coordination.service;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.FeedEvent;
@@ -20,15 +21,20 @@ final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
     private final Host.Lane lane;
     private final Consumer<LoggedCommand> commands;
     private final LongConsumer ended;
+    private final Consumer<Throwable> halted;
 
     private volatile Flow.@Nullable Subscription subscription;
     private volatile boolean isCancelled;
 
-    /** @param ended receives a log index that the copy must reach before it subscribes again, or 0 */
-    FeedReader(Host.Lane lane, Consumer<LoggedCommand> commands, LongConsumer ended) {
+    /**
+     * @param ended receives a log index that the copy must reach before it subscribes again, or 0
+     * @param halted is called instead if the client cannot use the group any more
+     */
+    FeedReader(Host.Lane lane, Consumer<LoggedCommand> commands, LongConsumer ended, Consumer<Throwable> halted) {
         this.lane = lane;
         this.commands = commands;
         this.ended = ended;
+        this.halted = halted;
     }
 
     @Override
@@ -59,6 +65,15 @@ final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
 
     @Override
     public void onError(Throwable failure) {
+        if (failure instanceof ConsensusException.Halted) {
+            lane.execute(() -> {
+                if (!isCancelled) {
+                    cancel();
+                    halted.accept(failure);
+                }
+            });
+            return;
+        }
         long index = failure instanceof EventsLostException lost ? lastLost(lost.oldest()) : 0;
         lane.execute(() -> end(index));
     }

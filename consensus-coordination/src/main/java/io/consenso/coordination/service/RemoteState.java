@@ -154,7 +154,10 @@ final class RemoteState {
 
     private void continueAfter(long index, Changes.Feed feed) {
         if (feed == Changes.Feed.STARTED) {
-            reader = new FeedReader(lane, this::repeat, this::leaveFeed);
+            reader = new FeedReader(lane, this::repeat, this::leaveFeed, failure -> {
+                cancelFeed();
+                failed(failure, 0);
+            });
             client.events(EventPosition.after(index)).subscribe(reader);
             watchSilence();
         } else if (feed == Changes.Feed.NOT_STARTED && canAllMembersEmit()) {

@@ -50,7 +50,7 @@ final class StateDatabase {
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
     private final Path directory;
     private final Set<String> named;
-    private final StateOptions options;
+    private final NativeSettings options;
     private final ReadOptions latest;
     private final WriteOptions writes;
     private final WriteBatch batch;
@@ -65,7 +65,7 @@ final class StateDatabase {
         T run() throws RocksDBException, IOException;
     }
 
-    private StateDatabase(Path directory, Map<String, Table<?, ?>> tables, StateOptions options)
+    private StateDatabase(Path directory, Map<String, Table<?, ?>> tables, NativeSettings options)
             throws RocksDBException, IOException {
         this.directory = directory;
         this.options = options;
@@ -93,7 +93,7 @@ final class StateDatabase {
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
             throws IOException {
         NativeLibrary.require(directory);
-        var options = new StateOptions(machine);
+        var options = new NativeSettings(machine);
         try {
             return new StateDatabase(directory, tables, options);
         } catch (RocksDBException e) {

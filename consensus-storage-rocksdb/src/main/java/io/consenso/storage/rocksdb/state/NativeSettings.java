@@ -19,7 +19,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
 /** Creates the options of a {@link StateDatabase}, and owns their native objects. */
-final class StateOptions implements AutoCloseable {
+final class NativeSettings implements AutoCloseable {
     private static final long MIB = 1L << 20;
 
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
@@ -27,7 +27,7 @@ final class StateOptions implements AutoCloseable {
     private final long memtableBytes;
     private final BlockBasedTableConfig blocks;
 
-    StateOptions(RocksStateMachine<?, ?, ?, ?> machine) {
+    NativeSettings(RocksStateMachine<?, ?, ?, ?> machine) {
         long memoryBytes = machine.memoryBytes();
         if (memoryBytes < MIB) {
             throw new IllegalArgumentException("memoryBytes() must be at least 1 MiB, but is " + memoryBytes);
