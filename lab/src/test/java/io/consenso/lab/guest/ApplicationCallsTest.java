@@ -97,7 +97,7 @@ class ApplicationCallsTest {
                         .flatMap(type -> Stream.of(type.getMethods()))
                         .map(Method::getName)
                         .toList())
-                .contains("onRole", "onLeader", "onSnapshot", "onHalted", "onClosed")
+                .contains("attach", "onRole", "onLeader", "onSnapshot", "onHalted", "onClosed")
                 .contains("after a reply", "after an answer", "after a failure", "in a client", "resolve", "backup");
     }
 

@@ -5,6 +5,8 @@ package io.consenso.lab.guest;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
+import io.consenso.EffectSource;
+import io.consenso.Effects;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
@@ -114,6 +116,19 @@ final class RudeApplication implements ReplicaListener {
     }
 
     abstract class State {
+        public <T> Optional<T> feature(Class<T> type) {
+            // An exception here only fails the start.
+            calls.add("feature");
+            call("feature");
+            return type == EffectSource.class ? Optional.of(type.cast((EffectSource) this::attach)) : Optional.empty();
+        }
+
+        private void attach(Effects effects) {
+            expect("attach", "no effects", effects != null);
+            calls.add("attach");
+            call("attach");
+        }
+
         public void sessionExpired(long session, long timeMillis) {
             call("sessionExpired");
         }

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
 import io.consenso.DiskState;
+import io.consenso.EffectSource;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes each call of an application's state in the {@link Surroundings} of the thread that has created this object.
@@ -27,10 +29,27 @@ abstract class SurroundedState<S extends ReplicatedState> {
     final S state;
     final Surroundings surroundings = Surroundings.capture();
     private final Optional<Disk> disk;
+    private final Optional<ViewableState> views;
+    private final Optional<EffectSource> source;
 
     private SurroundedState(S state) {
         this.state = state;
-        disk = surroundings.call(() -> state.feature(DiskState.class)).map(Disk::new);
+        disk = find(DiskState.class).map(Disk::new);
+        views = find(ViewableState.class).map(own -> index -> call(() -> own.view(index)));
+        source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
+    }
+
+    private <T> Optional<T> find(Class<T> type) {
+        return surroundings.call(() -> state.feature(type));
+    }
+
+    /** The state is asked only once, so its features do not change. */
+    public <T> Optional<T> feature(Class<T> type) {
+        return Stream.of(disk, views, source)
+                .<Object>flatMap(Optional::stream)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 
     /** Calls the state. An error of its disk halts the replica. */
@@ -50,17 +69,6 @@ abstract class SurroundedState<S extends ReplicatedState> {
             code.run();
             return true;
         });
-    }
-
-    public <T> Optional<T> feature(Class<T> type) {
-        if (type == DiskState.class) {
-            return disk.map(type::cast);
-        } else if (type == ViewableState.class) {
-            return state.feature(ViewableState.class)
-                    .<ViewableState>map(own -> index -> call(() -> own.view(index)))
-                    .map(type::cast);
-        }
-        return state.feature(type);
     }
 
     public void sessionExpired(long session, long timeMillis) {
