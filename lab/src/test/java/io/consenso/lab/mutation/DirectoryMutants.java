@@ -98,8 +98,8 @@ final class DirectoryMutants {
                         "no-check-after-a-halt",
                         "A start after a halt verifies all files.",
                         "FileDamage",
-                        "hasHalted = true; mark();",
-                        "hasHalted = true;",
+                        "hasHalted = true; } mark();",
+                        "hasHalted = true; }",
                         "DirectoryDamageTest#aStartReadsLargeFilesOnlyAfterAHalt"),
                 mutant(
                         "older-snapshot-for-damaged-files",

@@ -86,6 +86,7 @@ final class FileDamage {
     /** Records damage, unless the newest snapshot no longer has the file. */
     void report(ListedFile file, DamagedFileException found) {
         if (record(file, found)) {
+            mark();
             listener.run();
         }
     }
@@ -98,7 +99,6 @@ final class FileDamage {
         }
         String cause = String.valueOf(found.getMessage());
         LOG.warn("{}: {}", files.storedFiles(), cause);
-        mark();
         // A fetch may have linked it.
         StateFiles.deleteQuietly(files.fetch().resolve(file.key()));
         live.filter(links -> !found.isMissing && links.contains(file)).ifPresent(links -> links.damaged(cause));
@@ -107,11 +107,14 @@ final class FileDamage {
     }
 
     /** Lets the next start verify all files, because damage may be the reason for the halt. */
-    synchronized void halted() {
-        hasHalted = true;
+    void halted() {
+        synchronized (this) {
+            hasHalted = true;
+        }
         mark();
     }
 
+    /** Call it without the lock, because the disk may hang, and after the state that keeps the mark is set. */
     private void mark() {
         try {
             new FileOutputStream(files.checkMark().toFile()).close();
