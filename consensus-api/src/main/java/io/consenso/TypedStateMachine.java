@@ -38,8 +38,9 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         return effects;
     }
 
+    /** An override must call this method. */
     @Override
-    public final void attach(Effects attached) {
+    public void attach(Effects attached) {
         effects = attached;
     }
 

@@ -7,6 +7,7 @@ import io.consenso.Command;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
 import io.consenso.DiskStateMachine;
+import io.consenso.Effects;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
@@ -120,6 +121,17 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
      */
     protected void writeSnapshot(TableView view, OutputStream out) throws IOException {
         view.writeTo(out);
+    }
+
+    /** Throws {@link IllegalStateException} if another replica has this state machine open. */
+    @Override
+    public final void attach(Effects attached) {
+        if (database != null) {
+            throw new IllegalStateException(
+                    "another replica uses this " + getClass().getName() + "; create one for each replica");
+        }
+        super.attach(attached);
+        announcedVersion = 1;
     }
 
     @Override
