@@ -52,8 +52,8 @@ public interface DiskState {
     }
 
     /**
-     * Closes the files. Called once after each successful {@link #open}, when no {@link StateView} is open any more. The
-     * replica then deletes the directory.
+     * Closes the files. Called once after each successful {@link #open}, when no {@link StateView} is open any more and
+     * each {@link ReplicatedState.Snapshot} is released. The replica then deletes the directory.
      */
     void close() throws IOException;
 }

@@ -177,6 +177,51 @@ class DirectorySnapshotTest extends DirectoryTest {
         assertThat(parts(follower)).containsExactly("CHECK", "files");
     }
 
+    /** Lets a member write streams slowly. Returns for each one whether its live directory was there until the end. */
+    private List<Boolean> writeStreamsSlowly(PeerId peer) {
+        List<Boolean> hadFiles = new ArrayList<>();
+        cluster.peers().forEach(each -> hooks(each).directoriesFrom = 2);
+        hooks(peer).step = (call, live) -> {
+            if (call.equals("write")) {
+                node(peer).host().await(new CompletableFuture<>(), 100_000_000);
+                hadFiles.add(Files.exists(live));
+            }
+        };
+        return hadFiles;
+    }
+
+    @Test
+    void closingWaitsForAStreamOfTheState() {
+        PeerId only = start(1);
+        List<Boolean> hadFiles = writeStreamsSlowly(only);
+        append(only, 1, 10);
+        var unused = cluster.checkpoint(only);
+        run(10);
+
+        node(only).run(cluster.replica(only).orElseThrow()::close);
+        run(1_000);
+
+        assertThat(hadFiles).containsExactly(true);
+        assertThat(hooks(only).calls).endsWith("close");
+    }
+
+    @Test
+    void installingWaitsForAStreamOfTheState() throws IOException {
+        PeerId leader = start(3);
+        append(leader, 1, 10);
+        List<Boolean> hadFiles = writeStreamsSlowly(others(leader).get(0));
+        PeerId follower = leaveBehind(leader, 6);
+        onChunk = () -> {
+            var unused = cluster.checkpoint(follower);
+        };
+
+        restart(follower);
+        run(2_000);
+
+        assertIntact();
+        assertThat(hadFiles).containsOnly(true);
+    }
+
     @Test
     void aFailedStartClosesTheState() {
         prepare(1);

@@ -159,7 +159,11 @@ final class FileJournal implements DiskStateMachine {
     public Snapshot snapshot() {
         hooks.calls.add("snapshot");
         Bytes all = Bytes.ofUtf8(String.join("\n", texts()));
-        return all::writeTo;
+        Path directory = live();
+        return out -> {
+            hooks.step.at("write", directory);
+            all.writeTo(out);
+        };
     }
 
     @Override

@@ -318,7 +318,8 @@ public final class ApplyLane {
     }
 
     private void install(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
-        if (isEnding()) {
+        Runnable again = () -> install(snapshot, done, lost);
+        if (isEnding() || capture.deferWhileStreaming(() -> lane.execute(again))) {
             return;
         }
         boolean hasWaited = isRestoreWaiting;

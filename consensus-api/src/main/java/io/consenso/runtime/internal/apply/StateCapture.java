@@ -244,6 +244,13 @@ public final class StateCapture {
         return store.isStateDamaged();
     }
 
+    /** Returns whether a stream still reads the files of the state. If so, runs the task when that has ended. */
+    boolean deferWhileStreaming(Runnable task) {
+        Optional<LiveDirectory> streaming = live.filter(LiveDirectory::isStreaming);
+        streaming.ifPresent(directory -> directory.afterStream(task));
+        return streaming.isPresent();
+    }
+
     /** Closes a state in files. Any thread, after the last task of the lane and the last view. */
     void closeState() {
         live.ifPresent(LiveDirectory::close);

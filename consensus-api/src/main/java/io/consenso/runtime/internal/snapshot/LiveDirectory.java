@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,9 @@ public final class LiveDirectory {
     private final DirectoryStore store;
     private @Nullable LiveLinks open;
     private boolean hasWarned;
+
+    /** Completed when the last snapshot that is a stream is released. Until then, it may read the files. */
+    private volatile CompletableFuture<Boolean> streamed = CompletableFuture.completedFuture(true);
 
     LiveDirectory(String name, DiskState state, DirectoryStore store) {
         this.name = name;
@@ -164,7 +168,7 @@ public final class LiveDirectory {
         LiveLinks live = Objects.requireNonNull(open);
         live.requireIntact();
         if (group.application() < state.directoriesFrom()) {
-            return machine.snapshot();
+            return stream(machine.snapshot());
         }
         CapturedDirectory captured = new CapturedDirectory(store, live);
         try {
@@ -180,8 +184,42 @@ public final class LiveDirectory {
         }
     }
 
-    /** Closes the state if it is open, and deletes its directory. Logs a failure. */
+    private ReplicatedState.Snapshot stream(ReplicatedState.Snapshot snapshot) {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        streamed = released;
+        return new ReplicatedState.Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                snapshot.writeTo(out);
+            }
+
+            @Override
+            public void release() {
+                try {
+                    snapshot.release();
+                } finally {
+                    released.complete(true);
+                }
+            }
+        };
+    }
+
+    /** Returns whether a stream may still read the files, so that the state must not be replaced. */
+    public boolean isStreaming() {
+        return !streamed.isDone();
+    }
+
+    /** Runs the task when no stream reads the files: now, or on the thread that releases it. */
+    public void afterStream(Runnable task) {
+        var unused = streamed.thenRun(task);
+    }
+
+    /** Closes the state if it is open, and deletes its directory, as soon as no stream reads it. Logs a failure. */
     public void close() {
+        afterStream(this::closeNow);
+    }
+
+    private void closeNow() {
         try {
             closeState();
         } catch (Throwable t) {
