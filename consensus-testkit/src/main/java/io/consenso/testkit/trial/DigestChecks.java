@@ -88,7 +88,9 @@ final class DigestChecks<S extends ReplicatedState> {
     private void finishSnapshots() {
         for (PeerId peer : cluster.peersWithData()) {
             var taken = cluster.checkpoint(peer);
-            group.require(nodes.verdict().passUntil(taken::isDone, group.timeoutsToCatchUp(60)), "digest: " + peer + " takes no snapshot");
+            group.require(
+                    nodes.verdict().passUntil(taken::isDone, group.timeoutsToCatchUp(60)),
+                    "digest: " + peer + " takes no snapshot");
         }
         nodes.verdict().pass(group.timeouts(1));
     }
