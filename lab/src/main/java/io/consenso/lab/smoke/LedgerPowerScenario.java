@@ -91,11 +91,9 @@ final class LedgerPowerScenario implements Smoke.Scenario {
 
         boolean failsInInstallation(int step) throws Exception {
             restart(step);
-            String leader = nodes.leader();
-            String closing = "closing the connection to " + FOLLOWER;
-            long closed = nodes.timesLogged(leader, closing);
             nodes.process(FOLLOWER).signal("-STOP");
-            LedgerNodes.await(closing, () -> nodes.timesLogged(leader, closing) > closed);
+            // The others close their idle connections after 1.5 s, but do not log that each time.
+            Thread.sleep(2_200);
             transfer(2 * LedgerNodes.TRAILING_ENTRIES);
             for (String other : nodes.ids()) {
                 if (!other.equals(FOLLOWER)) {
