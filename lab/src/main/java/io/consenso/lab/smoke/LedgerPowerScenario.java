@@ -92,8 +92,8 @@ final class LedgerPowerScenario implements Smoke.Scenario {
         boolean failsInInstallation(int step) throws Exception {
             restart(step);
             nodes.process(FOLLOWER).signal("-STOP");
-            // The others close their idle connections after 1.5 s, but do not log that each time.
-            Thread.sleep(2_200);
+            // The others must close their idle connections, and stop keeping the log for the fetch of the last step.
+            Thread.sleep(10_500);
             transfer(2 * LedgerNodes.TRAILING_ENTRIES);
             for (String other : nodes.ids()) {
                 if (!other.equals(FOLLOWER)) {
