@@ -9,11 +9,13 @@ import io.consenso.spi.Storage;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class DirectoryStore implements SnapshotStore {
     /** The snapshots that the storage may have after a crash, the newest first. Their files stay. */
     private final List<DirectorySnapshot> kept = new CopyOnWriteArrayList<>();
 
-    /** Whether the last commit has succeeded, or the head was read at the start. */
+    /** Whether the last commit has succeeded, also the last one before the start. */
     private boolean isCertain;
 
     private @Nullable DirectoryFetch fetching;
@@ -84,7 +86,7 @@ final class DirectoryStore implements SnapshotStore {
             // The files stay, because a fetch may need them.
             return;
         }
-        isCertain = true;
+        isCertain |= Files.notExists(files.uncertainMark());
         damage.verifyIfMarked();
         tidy();
     }
@@ -233,9 +235,23 @@ final class DirectoryStore implements SnapshotStore {
 
     private Stored commit(Writing writing) throws IOException {
         isCertain = false;
-        Stored stored = writing.commit();
-        isCertain = true;
-        return stored;
+        try {
+            Stored stored = writing.commit();
+            isCertain = true;
+            return stored;
+        } catch (IOException | RuntimeException | VirtualMachineError e) {
+            markUncertain();
+            throw e;
+        }
+    }
+
+    /** The replica may start again on the open storage. No sync: after a power failure, the storage knows its head. */
+    private void markUncertain() {
+        try {
+            new FileOutputStream(files.uncertainMark().toFile()).close();
+        } catch (IOException e) {
+            LOG.warn("{} could not be written: {}", files.uncertainMark(), e.toString());
+        }
     }
 
     /** Deletes the files that no snapshot needs, and a fetch that is outdated. */
@@ -253,6 +269,7 @@ final class DirectoryStore implements SnapshotStore {
             if (newest.isPresent() && damage.inSnapshot().isEmpty() && (fetching == null || fetching.isDone())) {
                 DirectoryFetch.deleteUpTo(files, newest.get().meta().index());
             }
+            Files.deleteIfExists(files.uncertainMark());
             damage.unmarkIfRepaired();
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("old files of group {} could not be deleted; the next snapshot tries again", group, e);

@@ -61,6 +61,11 @@ final class StateFiles {
         return root.resolve("CHECK");
     }
 
+    /** If this file exists, a commit has failed, and its head may still appear when the storage opens again. */
+    Path uncertainMark() {
+        return root.resolve("UNCERTAIN");
+    }
+
     StateDisk disk() {
         return disk;
     }
