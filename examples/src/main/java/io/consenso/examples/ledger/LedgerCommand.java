@@ -37,6 +37,10 @@ public final class LedgerCommand {
 
     /** Runs the command line. */
     public static void main(String[] args) {
+        if (args.length == 0 || !args[0].equals("node")) {
+            // Only a node logs more than warnings.
+            System.getProperties().putIfAbsent("logback.configurationFile", "logback-ledger.xml");
+        }
         System.exit(commandLine().execute(args.length == 0 ? new String[] {"help"} : args));
     }
 
