@@ -129,8 +129,8 @@ final class FeatureMutants {
                         "restore-under-a-view",
                         "A snapshot is installed only when no view is open.",
                         "Views",
-                        "if (open > 0) { afterLast",
-                        "if (open < 0) { afterLast"));
+                        "open.afterLast(task);",
+                        "task.run();"));
     }
 
     private static List<Mutant> digests() {

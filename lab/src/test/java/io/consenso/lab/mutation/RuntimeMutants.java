@@ -141,7 +141,7 @@ final class RuntimeMutants {
                 mutant(
                         "applied-index-off-after-a-restore",
                         "After a snapshot is restored, the next applied entry is the one after its end.",
-                        "ApplyLane",
+                        "Installation",
                         "reach(snapshot.meta().index(), snapshot.meta().epoch());",
                         "reach(snapshot.meta().index() - 1, snapshot.meta().epoch());"),
                 mutant(
@@ -376,9 +376,9 @@ final class RuntimeMutants {
                 mutant(
                         "snapshot-reported-before-it-is-restored",
                         "The log is compacted only when the state machine has restored the snapshot.",
-                        "ApplyLane",
-                        "restoreNow(snapshot); applier.answerFromRestored();",
-                        "if (appliedIndex == 0) { restoreNow(snapshot); } else { reach(snapshot.meta().index(), snapshot.meta().epoch()); } applier.answerFromRestored();"));
+                        "Installation",
+                        "restoreNow(snapshot); events.restored();",
+                        "if (position.index() == 0) { restoreNow(snapshot); } else { position.reach(snapshot.meta().index(), snapshot.meta().epoch()); } events.restored();"));
     }
 
     private static List<Mutant> liveness() {

@@ -32,30 +32,25 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine on the apply lane. Applies committed entries in order, and runs queries, snapshots and the work
  * of a leader between them.
  */
 public final class ApplyLane {
-    private static final Logger LOG = LoggerFactory.getLogger(ApplyLane.class);
     private static final long SLICE_BYTES = 1 << 20;
-    private static final long QUICK_NANOS = 500_000;
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final ReplyMemory replyMemory;
     private final Sessions sessions;
+    private final ReplyExpiry replyExpiry;
     private final Applier applier;
     private final StateCapture capture;
+    private final Installation installation;
     private final QueryRunner queries;
     private final StateFeatures features;
     private final TimerAlarm alarm;
@@ -64,36 +59,19 @@ public final class ApplyLane {
     private final LocalRequests requests;
     private final Host host;
     private final ReplicaHost.HaltingLane lane;
+    private final ApplyTasks tasks;
     private final Runnable applyingCommitted;
-    private final Runnable runningHandedOver;
-    private final Consumer<Entry> announcing = this::reach;
+    private final AppliedPosition position = new AppliedPosition();
+    private final Consumer<Entry> announcing = position::reach;
     private final Events events;
 
     private final Histogram latency = new Histogram();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long committed;
-
-    // Two numbers, so that an entry stores no object here. The lock keeps them together.
-    private final Object positionLock = new Object();
-    private volatile long appliedIndex;
-    private long appliedEpoch;
-
-    private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
     private Optional<Waiting> toExecute = Optional.empty();
-
-    /** Whether the last task was short. */
-    private volatile boolean isQuick = true;
-
-    private volatile long busySinceNanos = Long.MAX_VALUE;
-
-    /** Whether a snapshot waits until the views of the current state are released. */
-    private boolean isRestoreWaiting;
-
-    private boolean isReplyExpiryArmed;
     private volatile boolean isPaused;
     private volatile boolean closing;
     private volatile boolean stopped;
-    private volatile boolean closed;
 
     private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
@@ -132,20 +110,22 @@ public final class ApplyLane {
         features = new StateFeatures(context, replication, alarm, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
+        replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
         applier = new Applier(context, replication, requests, sessions, features, events::wake);
         queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
         this.tail = tail;
         this.requests = requests;
-        applyingCommitted = timed(this::applyCommitted);
-        runningHandedOver = timed(this::runHandedOver);
+        tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped);
+        applyingCommitted = tasks.timed(this::applyCommitted);
         this.events = events;
         this.trigger = trigger;
         capture = new StateCapture(
-                context, lane, machine, store, applier, trigger, events, this::applied, this::mayCapture);
+                context, lane, machine, store, applier, trigger, events, position::get, this::mayCapture);
+        installation = new Installation(context, lane, position, capture, features, new FromInstallation());
     }
 
     private boolean mayCapture() {
-        return !isEnding() && appliedIndex > 0 && !features.check().holdsSnapshot();
+        return !isEnding() && position.index() > 0 && !features.check().holdsSnapshot();
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
@@ -164,14 +144,12 @@ public final class ApplyLane {
      * in progress; no query or snapshot runs before its end. Any thread.
      */
     public LogPosition applied() {
-        synchronized (positionLock) {
-            return new LogPosition(appliedIndex, appliedEpoch);
-        }
+        return position.get();
     }
 
     /** Returns the index of {@link #applied}. Any thread. */
     public long appliedIndex() {
-        return appliedIndex;
+        return position.index();
     }
 
     public ReplicationStyle replication() {
@@ -200,7 +178,7 @@ public final class ApplyLane {
 
     /** Returns whether the task in progress began before this time. Any thread. */
     public boolean isBusySince(long nanos) {
-        return busySinceNanos < nanos;
+        return tasks.isBusySince(nanos);
     }
 
     /** Applies all entries up to this index. Loop lane. */
@@ -216,19 +194,19 @@ public final class ApplyLane {
 
     /** Runs the task when the work in progress has ended. Any thread. */
     public void afterCurrentWork(Runnable task) {
-        handOver(task);
+        tasks.handOver(task);
     }
 
     /** Continues after a pause. The applied entries are the committed ones. Loop lane. */
     public void resume() {
-        committed = appliedIndex;
+        committed = position.index();
         isPaused = false;
-        handOver(this::serveGranted);
+        tasks.handOver(this::serveGranted);
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
     public void serve(long atIndex, List<Reads.Read> granted) {
-        handOver(() -> {
+        tasks.handOver(() -> {
             queries.add(atIndex, granted);
             serveGranted();
         });
@@ -244,7 +222,7 @@ public final class ApplyLane {
      * one. Any thread.
      */
     public void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
-        handOver(() -> {
+        tasks.handOver(() -> {
             toExecute = Optional.of(new Waiting(atIndex, work, whenExecuted));
             executeIfDue();
         });
@@ -252,32 +230,7 @@ public final class ApplyLane {
 
     /** Captures a snapshot, as soon as at least one entry is applied. Any thread. */
     public void checkpoint(CompletableFuture<SnapshotMeta> future) {
-        handOver(() -> capture.checkpoint(future));
-    }
-
-    /**
-     * Submits a task that must run even if the lane is closing. If the lane drops it, the last task of the lane runs
-     * it, or the calling thread after the lane has ended.
-     */
-    private void handOver(Runnable task) {
-        handedOver.add(task);
-        submit(runningHandedOver, false);
-        if (closed) {
-            runAfterClose();
-        }
-    }
-
-    private synchronized void runAfterClose() {
-        runHandedOver();
-    }
-
-    private void runHandedOver() {
-        for (Runnable task = handedOver.poll(); task != null; task = handedOver.poll()) {
-            task.run();
-            if (stopped) {
-                refuseAll();
-            }
-        }
+        tasks.handOver(() -> capture.checkpoint(future));
     }
 
     /** Reports that the snapshot is durable, or that it has failed and must be taken again later. Any thread. */
@@ -285,74 +238,17 @@ public final class ApplyLane {
         lane.execute(() -> capture.finished(durable));
     }
 
-    /** The log time of an idle group stands still, so a timer frees its stored replies for the other groups. */
-    private void armReplyExpiry() {
-        if (isReplyExpiryArmed || !replyMemory.isLarge()) {
-            return;
-        }
-        isReplyExpiryArmed = true;
-        long index = appliedIndex;
-        lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
-            isReplyExpiryArmed = false;
-            if (appliedIndex == index) {
-                sessions.forgetReplies();
-            }
-            armReplyExpiry();
-        });
-    }
-
     /**
      * Restores a fetched snapshot, unless the state machine has already applied later entries. Then calls {@code done},
      * or {@code lost} if the snapshot is damaged.
      */
     public void restore(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
-        Runnable install = () -> install(snapshot, done, lost);
-        lane.execute(() -> {
-            if (features.hasViews()) {
-                isRestoreWaiting = true;
-                features.afterLastView(() -> lane.execute(install));
-            } else {
-                install.run();
-            }
-        });
-    }
-
-    private void install(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
-        Runnable again = () -> install(snapshot, done, lost);
-        if (isEnding() || capture.deferWhileStreaming(() -> lane.execute(again))) {
-            return;
-        }
-        boolean hasWaited = isRestoreWaiting;
-        isRestoreWaiting = false;
-        try {
-            if (snapshot.meta().index() > appliedIndex
-                    || (snapshot.meta().index() == appliedIndex && capture.isStateDamaged())) {
-                restoreNow(snapshot);
-                applier.answerFromRestored();
-                armReplyExpiry();
-                alarm.set(applier.timerDueMillis());
-            }
-            done.accept(snapshot.meta());
-            serveGranted();
-            executeIfDue();
-        } catch (IntactSnapshots.DamagedException e) {
-            LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
-            lost.run();
-        } catch (Throwable t) {
-            // The state may be half the old one and half the new one.
-            fail(t);
-        }
-        if (hasWaited) {
-            schedule();
-        }
+        lane.execute(() -> installation.begin(snapshot, done, lost));
     }
 
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
     public void restoreNow(SnapshotStore.Stored snapshot) throws IOException {
-        capture.restore(snapshot);
-        reach(snapshot.meta().index(), snapshot.meta().epoch());
-        features.digest().reached(appliedIndex, host.nanoTime());
-        features.publish(appliedIndex);
+        installation.restoreNow(snapshot);
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */
@@ -364,8 +260,7 @@ public final class ApplyLane {
             stop(ReplicaContext.closedFault());
             replyMemory.close();
             features.afterLastView(capture::closeState);
-            closed = true;
-            runAfterClose();
+            tasks.close();
         });
         lane.close();
         features.feed().ifPresent(Feed::close);
@@ -383,6 +278,12 @@ public final class ApplyLane {
         events.stopped(reason);
     }
 
+    private void refuseAllIfStopped() {
+        if (stopped) {
+            refuseAll();
+        }
+    }
+
     private void refuseAll() {
         queries.refuseAll();
         capture.refuseAll();
@@ -390,39 +291,19 @@ public final class ApplyLane {
 
     private void schedule() {
         if (scheduled.compareAndSet(false, true)) {
-            submit(applyingCommitted, !tail.isInMemory(appliedIndex + 1));
-        }
-    }
-
-    /** Returns a task for {@link #submit}. */
-    private Runnable timed(Runnable task) {
-        return lane.repeated(() -> {
-            long start = host.nanoTime();
-            busySinceNanos = start;
-            task.run();
-            busySinceNanos = Long.MAX_VALUE;
-            isQuick = host.nanoTime() - start < QUICK_NANOS;
-        });
-    }
-
-    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
-    private void submit(Runnable timed, boolean readsDisk) {
-        if (isQuick && !readsDisk) {
-            lane.execute(timed);
-        } else {
-            lane.defer(timed);
+            tasks.submit(applyingCommitted, !tail.isInMemory(position.index() + 1));
         }
     }
 
     private void applyCommitted() {
         scheduled.set(false);
-        if (isEnding() || isPaused || isRestoreWaiting) {
+        if (isEnding() || isPaused || installation.isWaiting()) {
             return;
         }
         try {
             List<Entry> entries;
             try {
-                entries = tail.entries(appliedIndex + 1, committed + 1, SLICE_BYTES);
+                entries = tail.entries(position.index() + 1, committed + 1, SLICE_BYTES);
             } catch (UncheckedIOException e) {
                 events.unreadable(e);
                 return;
@@ -433,24 +314,24 @@ public final class ApplyLane {
                 }
                 apply(entries.get(i));
             }
-            features.publish(appliedIndex);
+            features.publish(position.index());
             alarm.set(applier.timerDueMillis());
             serveGranted();
             executeIfDue();
             capture.captureIfDue();
-            armReplyExpiry();
+            replyExpiry.arm();
         } catch (Throwable t) {
             fail(t);
             return;
         }
-        if (appliedIndex < committed) {
+        if (position.index() < committed) {
             schedule();
         }
     }
 
     private void apply(Entry entry) throws Exception {
-        if (entry.index() != appliedIndex + 1) {
-            throw new InvariantViolation("entry " + entry.index() + " cannot be applied after entry " + appliedIndex);
+        if (entry.index() != position.index() + 1) {
+            throw new InvariantViolation("entry " + entry.index() + " cannot be applied after entry " + position.index());
         }
         if (entry.kind() == Entry.Kind.OMITTED) {
             applier.skip(entry);
@@ -462,23 +343,12 @@ public final class ApplyLane {
             latency.recordNanos(host.nanoTime() - start);
         }
         capture.applied(entry);
-        if (appliedIndex != entry.index()) {
-            reach(entry);
+        if (position.index() != entry.index()) {
+            position.reach(entry);
         }
         features.digest().reached(entry.index(), start);
         if (entry.kind() == Entry.Kind.COMMANDS && applier.isCheck() && replication.style() != Style.WITNESS) {
             features.check().begin(entry.index(), trigger.isInProgress());
-        }
-    }
-
-    private void reach(Entry entry) {
-        reach(entry.index(), entry.epoch());
-    }
-
-    private void reach(long index, long epoch) {
-        synchronized (positionLock) {
-            appliedEpoch = epoch;
-            appliedIndex = index;
         }
     }
 
@@ -487,13 +357,13 @@ public final class ApplyLane {
     }
 
     private void serveGranted() {
-        if (!isPaused && !isRestoreWaiting) {
-            queries.serveUpTo(appliedIndex);
+        if (!isPaused && !installation.isWaiting()) {
+            queries.serveUpTo(position.index());
         }
     }
 
     private void executeIfDue() {
-        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > appliedIndex) {
+        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > position.index()) {
             return;
         }
         Waiting waiting = toExecute.get();
@@ -513,6 +383,36 @@ public final class ApplyLane {
         stopped = true;
         stop(context.haltedFault(cause));
         events.fault(cause);
+    }
+
+    private final class FromInstallation implements Installation.Events {
+        @Override
+        public boolean isEnding() {
+            return ApplyLane.this.isEnding();
+        }
+
+        @Override
+        public void restored() {
+            applier.answerFromRestored();
+            replyExpiry.arm();
+            alarm.set(applier.timerDueMillis());
+        }
+
+        @Override
+        public void installed() {
+            serveGranted();
+            executeIfDue();
+        }
+
+        @Override
+        public void waitEnded() {
+            schedule();
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            fail(cause);
+        }
     }
 
     private final class FromCheck implements StateCheck.Events {

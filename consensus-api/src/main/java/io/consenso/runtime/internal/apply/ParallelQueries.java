@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Runs queries on a limited number of lanes, in the order of their arrival. Thread-safe. */
+/** Runs queries on views, on a limited number of lanes and in the order of their arrival. Thread-safe. */
 final class ParallelQueries {
     private final ReplicaContext context;
+    private final Views views;
 
     // Guarded by this.
     private final ArrayDeque<Query> waiting = new ArrayDeque<>();
@@ -33,8 +34,14 @@ final class ParallelQueries {
         void drop();
     }
 
-    ParallelQueries(ReplicaContext context) {
+    ParallelQueries(ReplicaContext context, Views views) {
         this.context = context;
+        this.views = views;
+    }
+
+    /** Returns a view of the current state for a query, which must release it. Apply lane. */
+    Views.Shared acquireView(long index) {
+        return views.acquire(index);
     }
 
     void submit(Query query) {

@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class QueryRunner {
     private final ReplicatedState machine;
     private final boolean isOnDisk;
-    private final Optional<Views> views;
+
+    /** Null if the state machine has no views. */
     private final @Nullable ParallelQueries parallel;
+
     private final LocalRequests requests;
     private final Reads reads;
     private final Callbacks callbacks;
@@ -58,8 +60,7 @@ final class QueryRunner {
             Consumer<Throwable> fault) {
         this.machine = machine;
         isOnDisk = machine.feature(DiskState.class).isPresent();
-        this.views = views;
-        parallel = views.isPresent() ? new ParallelQueries(context) : null;
+        parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
         this.requests = requests;
         reads = requests.reads();
         callbacks = context.callbacks();
@@ -87,29 +88,34 @@ final class QueryRunner {
     private void answer(Reads.Read read, long appliedIndex) {
         if (isEnding.getAsBoolean()) {
             refuse(read);
-            return;
-        }
-        boolean needsView =
-                parallel != null && !read.isBarrier() && !read.future().isDone();
-        if (!needsView) {
+        } else if (read.future().isDone()) {
             reads.leave(read);
+        } else if (parallel == null || read.isBarrier()) {
+            answerFromState(read);
+        } else {
+            answerFromView(parallel, read, appliedIndex);
         }
-        if (read.future().isDone() && !needsView) {
-            return;
-        }
+    }
+
+    private void answerFromState(Reads.Read read) {
+        reads.leave(read);
         Bytes reply;
         try {
-            if (needsView && parallel != null) {
-                parallel.submit(new ViewQuery(read, views.orElseThrow().acquire(appliedIndex)));
-                return;
-            }
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            reads.leave(read);
             fail(read.future(), t);
             return;
         }
         Surroundings.isolate(() -> read.future().complete(reply));
+    }
+
+    private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
+        try {
+            lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
+        } catch (Throwable t) {
+            reads.leave(read);
+            fail(read.future(), t);
+        }
     }
 
     private void fail(CompletableFuture<Bytes> future, Throwable thrown) {

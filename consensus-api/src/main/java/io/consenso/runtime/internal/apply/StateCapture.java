@@ -246,9 +246,7 @@ public final class StateCapture {
 
     /** Returns whether a stream still reads the files of the state. If so, runs the task when that has ended. */
     boolean deferWhileStreaming(Runnable task) {
-        Optional<LiveDirectory> streaming = live.filter(LiveDirectory::isStreaming);
-        streaming.ifPresent(directory -> directory.afterStream(task));
-        return streaming.isPresent();
+        return live.isPresent() && live.get().deferWhileStreaming(task);
     }
 
     /** Closes a state in files. Any thread, after the last task of the lane and the last view. */

@@ -4,9 +4,8 @@ package io.consenso.runtime.internal.apply;
 
 import io.consenso.StateView;
 import io.consenso.ViewableState;
+import io.consenso.runtime.internal.snapshot.StateReaders;
 import io.consenso.spi.Surroundings;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,8 @@ final class Views {
     private final String name;
     private final ViewableState state;
     private final Surroundings surroundings = Surroundings.capture();
+    private final StateReaders open = new StateReaders();
     private @Nullable Shared current;
-
-    // Guarded by this.
-    private int open;
-    private final List<Runnable> afterLast = new ArrayList<>();
 
     /** A view with its users. */
     final class Shared {
@@ -51,7 +47,7 @@ final class Views {
                 } catch (Exception e) {
                     LOG.warn("{}: a view's release() threw", name, e);
                 } finally {
-                    closed().forEach(Runnable::run);
+                    open.closed();
                 }
             }
         }
@@ -71,9 +67,7 @@ final class Views {
     Shared acquire(long index) {
         if (current == null) {
             current = new Shared(Objects.requireNonNull(state.view(index), "the view is null"));
-            synchronized (this) {
-                open++;
-            }
+            open.opened();
         }
         current.users.incrementAndGet();
         return current;
@@ -91,21 +85,6 @@ final class Views {
     /** Runs the task when no view is open: now, or on the thread that releases the last one. Acquire none until then. */
     void afterLast(Runnable task) {
         outdate();
-        synchronized (this) {
-            if (open > 0) {
-                afterLast.add(task);
-                return;
-            }
-        }
-        task.run();
-    }
-
-    private synchronized List<Runnable> closed() {
-        if (--open > 0) {
-            return List.of();
-        }
-        List<Runnable> tasks = List.copyOf(afterLast);
-        afterLast.clear();
-        return tasks;
+        open.afterLast(task);
     }
 }

@@ -295,7 +295,7 @@ public final class ClientServer implements Transport.Receiver {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
         }
-        if ((RemoteCalls.isChange(request) || request.hasCheck()) && !leads()) {
+        if (RemoteCalls.needsLeader(request) && !leads()) {
             return CompletableFuture.completedFuture(location());
         }
         return switch (request.getRequestCase()) {

@@ -70,6 +70,11 @@ final class RemoteCalls {
         return request.hasChange() || request.hasTransferTo() || request.hasReplaceStorage();
     }
 
+    /** A check is logged, but it is no change: a client may repeat it. */
+    static boolean needsLeader(ClientRequest request) {
+        return isChange(request) || request.hasCheck();
+    }
+
     /**
      * Returns the reply to a request for which there is no room.
      *

@@ -10,7 +10,6 @@ import io.consenso.FeedEvent;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
-import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
@@ -22,25 +21,19 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.feed.FeedPage;
-import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
-import io.consenso.runtime.internal.request.HistoryQuery;
 import io.consenso.runtime.internal.request.LocalRequests;
-import io.consenso.runtime.internal.request.Reads;
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.CheckReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +47,8 @@ public final class RunningReplica implements ServedReplica {
     private final ApplyLane apply;
     private final ReplicaLoop<?> loop;
     private final HealthCheck health;
+    private final ReplicaReads reads;
+    private final CheckCalls checks;
     private final Supplier<Optional<PeerId>> leader;
 
     /** Restores the newest snapshot and starts the replica. */
@@ -67,6 +62,8 @@ public final class RunningReplica implements ServedReplica {
         loop = parts.loop;
         health = new HealthCheck(context, parts);
         leader = () -> parts.loop.progress().leader();
+        reads = new ReplicaReads(context, setup.kind(), parts, leader);
+        checks = new CheckCalls(context, setup.kind(), parts);
         parts.start(this);
     }
 
@@ -94,48 +91,26 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode, @Nullable Runnable remoteCheck) {
-        return query(query, mode, remoteCheck, null);
+        return reads.query(query, mode, remoteCheck, null);
     }
 
     /** Runs a function on a view of the state. */
     public <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
-        if (setup.kind().hasState() && !apply.features().hasViews()) {
-            return CompletableFuture.failedFuture(
-                    new ConsensusException.NotSupported("the state machine is no ViewableState"));
-        }
-        AtomicReference<T> result = new AtomicReference<>();
-        CompletableFuture<Bytes> ran = query(Bytes.EMPTY, mode, null, view -> {
-            result.set(function.apply(view));
-            return Bytes.EMPTY;
-        });
-        return MappedFuture.of(ran, empty -> result.get());
+        return reads.read(mode, function);
     }
 
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
-        return parts.subscriptions.map(open -> open.from(from)).orElseGet(() -> Subscriptions.failing(noFeed()));
+        return reads.events(from);
     }
 
     @Override
     public CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
-        return apply.features()
-                .feed()
-                .map(feed -> feed.read(from, bytesMax, untilNanos))
-                .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
+        return reads.readFeed(from, bytesMax, untilNanos);
     }
 
     @Override
     public CompletableFuture<EventPosition> feedEnd() {
-        return apply.features().feed().isEmpty()
-                ? CompletableFuture.failedFuture(noFeed())
-                : MappedFuture.of(
-                        query(Reads.BARRIER, ReadMode.LINEARIZABLE, null), passed -> EventPosition.after(position()));
-    }
-
-    private ConsensusException noFeed() {
-        return setup.kind().hasState()
-                ? new ConsensusException.NotSupported(
-                        "the state machine emits no events, because it is no EffectSource")
-                : new ConsensusException.NotLeader(context.self() + " is a witness, which has no events", leader.get());
+        return reads.feedEnd(this::position);
     }
 
     @Override
@@ -145,51 +120,12 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<Long> check() {
-        if (!Format.DIGESTS.isPartOf(apply.version())) {
-            throw new IllegalArgumentException("a check needs version 3 of the library on all members");
-        }
-        CompletableFuture<Long> logged = apply.features().check().next();
-        context.callbacks().failAfter(context.options().requestTimeout(), logged);
-        loop.operations().check();
-        return logged;
+        return checks.begin();
     }
 
     @Override
     public CheckReply checked(long index) {
-        if (!setup.kind().hasState()) {
-            return CheckReply.newBuilder().setProblem("it is a witness").build();
-        }
-        boolean hasHalted = loop.fault().isPresent();
-        CheckReply outcome = apply.features().check().outcome(index);
-        return hasHalted && !outcome.hasDigest()
-                ? outcome.toBuilder().setProblem("it has halted").build()
-                : outcome;
-    }
-
-    private CompletableFuture<Bytes> query(
-            Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
-        CompletableFuture<Bytes> future = new CompletableFuture<>();
-        try {
-            setup.kind().requireServes(context.self(), leader);
-            if (mode.history().isPresent()) {
-                ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
-                return new HistoryQuery(context.identity(), mode.history().get(), query)
-                        .run(bytes -> query(bytes, atIndex, remoteCheck, function));
-            }
-            long now = context.host().nanoTime();
-            Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
-            read.readWith(function);
-            OptionalLong index = requests.reads().knownIndex(mode, now);
-            if (index.isPresent()) {
-                requests.queryLocally(read);
-                apply.serve(index.getAsLong(), List.of(read));
-            } else {
-                requests.query(read);
-            }
-        } catch (ConsensusException refused) {
-            future.completeExceptionally(refused);
-        }
-        return future;
+        return checks.outcome(index);
     }
 
     public void batch(Runnable action) {

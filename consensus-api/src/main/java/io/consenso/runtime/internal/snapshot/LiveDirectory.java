@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +32,12 @@ public final class LiveDirectory {
     private final String name;
     private final DiskState state;
     private final DirectoryStore store;
+
+    /** The snapshots that are streams. Each may read the files until it is released. */
+    private final StateReaders streams = new StateReaders();
+
     private @Nullable LiveLinks open;
     private boolean hasWarned;
-
-    /** Completed when the last snapshot that is a stream is released. Until then, it may read the files. */
-    private volatile CompletableFuture<Boolean> streamed = CompletableFuture.completedFuture(true);
 
     LiveDirectory(String name, DiskState state, DirectoryStore store) {
         this.name = name;
@@ -185,8 +185,7 @@ public final class LiveDirectory {
     }
 
     private ReplicatedState.Snapshot stream(ReplicatedState.Snapshot snapshot) {
-        CompletableFuture<Boolean> released = new CompletableFuture<>();
-        streamed = released;
+        streams.opened();
         return new ReplicatedState.Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
@@ -198,25 +197,20 @@ public final class LiveDirectory {
                 try {
                     snapshot.release();
                 } finally {
-                    released.complete(true);
+                    streams.closed();
                 }
             }
         };
     }
 
-    /** Returns whether a stream may still read the files, so that the state must not be replaced. */
-    public boolean isStreaming() {
-        return !streamed.isDone();
-    }
-
-    /** Runs the task when no stream reads the files: now, or on the thread that releases it. */
-    public void afterStream(Runnable task) {
-        var unused = streamed.thenRun(task);
+    /** Returns whether a stream may still read the files. If so, the thread that releases it runs the task. */
+    public boolean deferWhileStreaming(Runnable task) {
+        return streams.deferWhileOpen(task);
     }
 
     /** Closes the state if it is open, and deletes its directory, as soon as no stream reads it. Logs a failure. */
     public void close() {
-        afterStream(this::closeNow);
+        streams.afterLast(this::closeNow);
     }
 
     private void closeNow() {

@@ -1,0 +1,87 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.runtime.internal.node.ReplicaHost;
+import io.consenso.spi.Host;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Submits the tasks of the apply lane that call the application's code, and measures their duration. Thread-safe. */
+final class ApplyTasks {
+    private static final long QUICK_NANOS = 500_000;
+
+    private final Host host;
+    private final ReplicaHost.HaltingLane lane;
+    private final Runnable afterHandedOver;
+    private final Runnable runningHandedOver;
+    private final Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
+
+    /** Whether the last task was short. */
+    private volatile boolean isQuick = true;
+
+    private volatile long busySinceNanos = Long.MAX_VALUE;
+    private volatile boolean isClosed;
+
+    /** @param afterHandedOver runs after each task of {@link #handOver} */
+    ApplyTasks(Host host, ReplicaHost.HaltingLane lane, Runnable afterHandedOver) {
+        this.host = host;
+        this.lane = lane;
+        this.afterHandedOver = afterHandedOver;
+        runningHandedOver = timed(this::runHandedOver);
+    }
+
+    /** Returns a task for {@link #submit}. */
+    Runnable timed(Runnable task) {
+        return lane.repeated(() -> {
+            long start = host.nanoTime();
+            busySinceNanos = start;
+            task.run();
+            busySinceNanos = Long.MAX_VALUE;
+            isQuick = host.nanoTime() - start < QUICK_NANOS;
+        });
+    }
+
+    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
+    void submit(Runnable timed, boolean readsDisk) {
+        if (isQuick && !readsDisk) {
+            lane.execute(timed);
+        } else {
+            lane.defer(timed);
+        }
+    }
+
+    /**
+     * Submits a task that must run even if the lane is closing. If the lane drops it, the last task of the lane runs
+     * it, or the calling thread after the lane has ended.
+     */
+    void handOver(Runnable task) {
+        handedOver.add(task);
+        submit(runningHandedOver, false);
+        if (isClosed) {
+            runAfterClose();
+        }
+    }
+
+    /** Runs the remaining tasks of {@link #handOver}. The last task of the lane calls this. */
+    void close() {
+        isClosed = true;
+        runAfterClose();
+    }
+
+    private synchronized void runAfterClose() {
+        runHandedOver();
+    }
+
+    private void runHandedOver() {
+        for (Runnable task = handedOver.poll(); task != null; task = handedOver.poll()) {
+            task.run();
+            afterHandedOver.run();
+        }
+    }
+
+    /** Returns whether the task in progress began before this time. */
+    boolean isBusySince(long nanos) {
+        return busySinceNanos < nanos;
+    }
+}

@@ -1,0 +1,43 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.runtime.internal.request.ReplyMemory;
+import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.spi.Host;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Frees the stored replies of an idle group for the other groups. That needs a timer, because the log time of an idle
+ * group does not advance. Apply lane only.
+ */
+final class ReplyExpiry {
+    private final Host.Lane lane;
+    private final ReplyMemory memory;
+    private final Sessions sessions;
+    private final AppliedPosition position;
+    private boolean isArmed;
+
+    ReplyExpiry(Host.Lane lane, ReplyMemory memory, Sessions sessions, AppliedPosition position) {
+        this.lane = lane;
+        this.memory = memory;
+        this.sessions = sessions;
+        this.position = position;
+    }
+
+    /** Starts the timer if the replies are large, unless it is running. */
+    void arm() {
+        if (isArmed || !memory.isLarge()) {
+            return;
+        }
+        isArmed = true;
+        long index = position.index();
+        lane.after(TimeUnit.MILLISECONDS.toNanos(Sessions.REPLY_MILLIS_MAX), () -> {
+            isArmed = false;
+            if (position.index() == index) {
+                sessions.forgetReplies();
+            }
+            arm();
+        });
+    }
+}

@@ -1,0 +1,120 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.replica;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.GroupPosition;
+import io.consenso.MappedFuture;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.StateView;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.feed.FeedPage;
+import io.consenso.runtime.internal.feed.Subscriptions;
+import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.request.HistoryQuery;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.request.Reads;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Begins the calls that read a replica: queries, functions on views, and reads of the change feed. Thread-safe. */
+final class ReplicaReads {
+    private final ReplicaContext context;
+    private final MemberKind kind;
+    private final LocalRequests requests;
+    private final ApplyLane apply;
+    private final Optional<Subscriptions> subscriptions;
+    private final Supplier<Optional<PeerId>> leader;
+
+    ReplicaReads(ReplicaContext context, MemberKind kind, ReplicaAssembly parts, Supplier<Optional<PeerId>> leader) {
+        this.context = context;
+        this.kind = kind;
+        requests = parts.requests;
+        apply = parts.apply;
+        subscriptions = parts.subscriptions;
+        this.leader = leader;
+    }
+
+    /**
+     * Submits a query.
+     *
+     * @param remoteCheck see {@link ServedReplica#query}
+     * @param function reads a view in place of the query; may be null
+     */
+    CompletableFuture<Bytes> query(
+            Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
+        CompletableFuture<Bytes> future = new CompletableFuture<>();
+        try {
+            kind.requireServes(context.self(), leader);
+            if (mode.history().isPresent()) {
+                ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
+                return new HistoryQuery(context.identity(), mode.history().get(), query)
+                        .run(bytes -> query(bytes, atIndex, remoteCheck, function));
+            }
+            long now = context.host().nanoTime();
+            Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
+            read.readWith(function);
+            OptionalLong index = requests.reads().knownIndex(mode, now);
+            if (index.isPresent()) {
+                requests.queryLocally(read);
+                apply.serve(index.getAsLong(), List.of(read));
+            } else {
+                requests.query(read);
+            }
+        } catch (ConsensusException refused) {
+            future.completeExceptionally(refused);
+        }
+        return future;
+    }
+
+    <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
+        if (kind.hasState() && !apply.features().hasViews()) {
+            return CompletableFuture.failedFuture(
+                    new ConsensusException.NotSupported("the state machine is no ViewableState"));
+        }
+        AtomicReference<T> result = new AtomicReference<>();
+        CompletableFuture<Bytes> ran = query(Bytes.EMPTY, mode, null, view -> {
+            result.set(function.apply(view));
+            return Bytes.EMPTY;
+        });
+        return MappedFuture.of(ran, empty -> result.get());
+    }
+
+    Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+        return subscriptions.map(open -> open.from(from)).orElseGet(() -> Subscriptions.failing(noFeed()));
+    }
+
+    CompletableFuture<FeedPage> readFeed(EventPosition from, int bytesMax, long untilNanos) {
+        return apply.features()
+                .feed()
+                .map(feed -> feed.read(from, bytesMax, untilNanos))
+                .orElseGet(() -> CompletableFuture.failedFuture(noFeed()));
+    }
+
+    CompletableFuture<EventPosition> feedEnd(Supplier<GroupPosition> position) {
+        return apply.features().feed().isEmpty()
+                ? CompletableFuture.failedFuture(noFeed())
+                : MappedFuture.of(
+                        query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null), passed -> EventPosition.after(position.get()));
+    }
+
+    private ConsensusException noFeed() {
+        return kind.hasState()
+                ? new ConsensusException.NotSupported(
+                        "the state machine emits no events, because it is no EffectSource")
+                : new ConsensusException.NotLeader(context.self() + " is a witness, which has no events", leader.get());
+    }
+}
