@@ -24,6 +24,7 @@ final class DigestChecks<S extends ReplicatedState> {
     private static final int RUNS_PER_CHECK = 8;
     private static final int LIBRARY_VERSION_MIN = 3;
     private static final int REPLICAS_MIN = 3;
+    private static final int QUICK_COMMANDS = 6;
 
     private final Trial<S> trial;
     private final Nodes nodes;
@@ -72,6 +73,11 @@ final class DigestChecks<S extends ReplicatedState> {
     private void findsAWrongReply() {
         divergences.corrupts(victim);
         group.group().machine(victim).corruptReply(entry -> index = entry);
+        // Further entries follow at once, so that the first difference is not also the last one.
+        for (int i = 0; i < QUICK_COMMANDS && !isFound(); i++) {
+            var reply = group.clients().first().ask(other, false);
+            nodes.verdict().passUntil(reply::isDone, group.timeouts(1));
+        }
         long deadline = nodes.simulation().now() + group.timeToCatchUp().toNanos();
         while (!isFound() && nodes.simulation().now() < deadline) {
             var unused = group.clients().first().ask(other, false);

@@ -49,6 +49,7 @@ final class StateDisks {
 
     private final Simulation simulation;
     private final Application application;
+    private final Verdict verdict;
     private final Machines<?> machines;
     private final RandomGenerator random;
     private final boolean fails;
@@ -62,6 +63,7 @@ final class StateDisks {
     StateDisks(Nodes nodes, Machines<?> machines, RandomGenerator random) {
         simulation = nodes.simulation();
         application = nodes.application();
+        verdict = nodes.verdict();
         this.machines = machines;
         this.random = random;
         fails = nodes.mayFailWrites() && machines.hasFiles() && random.nextBoolean();
@@ -130,6 +132,7 @@ final class StateDisks {
         private Runnable onFailure = () -> {};
         private boolean hasSnapshot;
         private boolean hasFailed;
+        private boolean mustHalt;
         private boolean hasHalted;
         private long failedIn;
         private int commands;
@@ -169,6 +172,7 @@ final class StateDisks {
 
         /** Applies a command, sometimes while the disk fails. */
         Bytes applying(Command command, Supplier<Bytes> apply) {
+            requireNoError();
             if (!machines.hasFiles() || application.isCalm()) {
                 return apply.get();
             }
@@ -189,7 +193,9 @@ final class StateDisks {
 
         /** Ends an entry. A state that has kept its writes in memory so far fails now. */
         void entryApplied(DiskState files) throws IOException {
+            requireNoError();
             if (hasFailed) {
+                mustHalt = true;
                 throw new IOException("the disk of " + node.peer() + " fails (injected by the trial)");
             }
             files.entryApplied();
@@ -206,10 +212,17 @@ final class StateDisks {
                                 + thrown.getClass().getSimpleName() + ", which counts as the reply. " + ON_FAILURE,
                         thrown);
             }
+            mustHalt = true;
             return true;
         }
 
-        /** Says that the disk has failed although the replica goes on. Called before a reply is compared. */
+        private void requireNoError() {
+            if (mustHalt) {
+                verdict.found(new AssertionError(node.peer() + " continues after an error of its state's disk"));
+            }
+        }
+
+        /** Records whether the state machine replies although its disk has failed. Call it before the comparison. */
         void replies() {
             if (hasFailed) {
                 replied.add(this);

@@ -5,18 +5,52 @@ package io.consenso.lab.mutation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs in timers, the feed, views and digests. {@link FeatureProbe} finds them. */
+/** Bugs in the files of a state, timers, the feed, views and digests. {@link FeatureProbe} finds them. */
 final class FeatureMutants {
     private FeatureMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(timers(), feed(), views(), digests())
+        return Stream.of(files(), timers(), feed(), views(), digests())
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static Mutant mutant(String name, String rule, String type, String original, String replacement) {
         return new Mutant(name, rule, "io/consenso/runtime/" + type + ".java", original, replacement);
+    }
+
+    private static List<Mutant> files() {
+        return List.of(
+                mutant(
+                        "entry-end-not-reported",
+                        "A state in files learns of the end of each entry.",
+                        "Applier",
+                        "disk.entryApplied();",
+                        ""),
+                mutant(
+                        "failed-write-ignored",
+                        "A replica halts if its state cannot write an entry.",
+                        "Applier",
+                        "disk.entryApplied();",
+                        "try { disk.entryApplied(); } catch (IOException e) {}"),
+                mutant(
+                        "directory-without-its-sessions",
+                        "A directory restores the sessions and the timers, too.",
+                        "StateCapture",
+                        "applier.restore(header, index);",
+                        ""),
+                mutant(
+                        "old-files-stay-open",
+                        "A state is closed before it is opened again.",
+                        "LiveDirectory",
+                        "closeState(); state.open(",
+                        "state.open("),
+                mutant(
+                        "live-state-writes-into-the-snapshot",
+                        "The live directory has copies of the files that change.",
+                        "LiveDirectory",
+                        "&& file.kind() == Kind.IMMUTABLE && state.isImmutable(file.name())",
+                        "&& file.kind() != Kind.EMPTY_DIRECTORY"));
     }
 
     private static List<Mutant> timers() {
