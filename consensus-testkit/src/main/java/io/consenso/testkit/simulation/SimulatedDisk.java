@@ -98,7 +98,7 @@ public final class SimulatedDisk {
         return files.ofReplica(group);
     }
 
-    /** As {@link #stateDirectory}, but for files that the application opens itself. The directory exists. */
+    /** Returns an existing directory for the application's own files. They last as in {@link #stateDirectory}. */
     public Path applicationDirectory(String group) {
         return files.ofApplication(group);
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The real files of a simulated disk. Nothing is created before the first request for a directory.
  *
- * <p>A task of a process that has died runs on until it blocks, and takes its lost writes for done. So that it cannot
- * delete what the next process needs, the files are moved aside at the death, and moved back at the next request.
+ * <p>A task of a process that has died continues until it blocks, and its lost writes seem to succeed. It must not
+ * delete what the next process needs, so the files are moved aside at the death, and back at the next request.
  */
 final class StateFiles {
     private final TemporaryFiles files;

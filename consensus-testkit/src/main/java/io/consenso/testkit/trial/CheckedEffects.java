@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the effects of one state machine to the {@link EffectsCheck}. It tags each event with its number in the feed, and
- * each timer with the step that has set it. A step is a command, the expiry of a session or the begin of a history.
+ * each timer with the step that has set it. A step is a command, the expiry of a session or the start of a history.
  */
 final class CheckedEffects implements Effects {
     private static final int TIMERS_PER_STEP_BITS = 24;

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Knows the timers and the events that a group must have. The first replica that takes a step defines its effects; all
- * others must have the same. A timer fires once, in the first later entry that has its time, in the order of the times, and
- * not after it was cancelled or replaced. Its command enters the history as an operation whose reply nobody sees.
+ * Tracks the timers and the events that a group must have. The first replica that takes a step defines its effects,
+ * and the others must repeat them. A timer fires once, in the first later entry that has its time, in the order of the times, and
+ * not after it was cancelled or replaced. Its command enters the history as an operation with an unknown reply.
  */
 final class EffectsCheck {
     private static final int TIMERS_PER_ENTRY_MAX = 1_000;

@@ -116,7 +116,7 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     /**
-     * As {@link #of}, for a state machine that opens files of its own. The function gets a real directory. Each member keeps
+     * Creates a trial of a state machine that opens files of its own. The function gets a real directory. Each member keeps
      * it across restarts, with all files, until it loses its disk. A {@link DiskState} does not need this.
      */
     public static <S extends ReplicatedState> Trial<S> inDirectory(EngineFactory<?> engine, Function<Path, S> machine) {
@@ -124,7 +124,7 @@ public final class Trial<S extends ReplicatedState> {
     }
 
     /**
-     * As {@link #of}, but each run draws its own kind of state machine, for example with other settings. The function must
+     * Creates a trial in which each run draws its own kind of state machine, for example with other settings. The function must
      * depend on the generator only.
      */
     public static <S extends ReplicatedState> Trial<S> ofVarying(

@@ -24,7 +24,7 @@ public interface Workload {
         return (random, client) -> Request.command("", command.apply(random));
     }
 
-    /** As {@link #commands(Function)}, with the commands of a {@link io.consenso.TypedStateMachine}. */
+    /** Returns a workload of random commands for a {@link io.consenso.TypedStateMachine}. */
     static <C> Workload commands(Schema<C, ?, ?, ?> schema, Function<RandomGenerator, ? extends C> command) {
         return (random, client) -> Request.command("", schema, command.apply(random));
     }

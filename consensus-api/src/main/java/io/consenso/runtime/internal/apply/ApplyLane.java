@@ -331,7 +331,8 @@ public final class ApplyLane {
 
     private void apply(Entry entry) throws Exception {
         if (entry.index() != position.index() + 1) {
-            throw new InvariantViolation("entry " + entry.index() + " cannot be applied after entry " + position.index());
+            throw new InvariantViolation(
+                    "entry " + entry.index() + " cannot be applied after entry " + position.index());
         }
         if (entry.kind() == Entry.Kind.OMITTED) {
             applier.skip(entry);

@@ -42,7 +42,7 @@ final class ApplyTasks {
         });
     }
 
-    /** Submits a task that calls the application's code. Only quick code may run on the thread that received a frame. */
+    /** Submits a task of {@link #timed}. Only quick code may run on the thread that received a frame. */
     void submit(Runnable timed, boolean readsDisk) {
         if (isQuick && !readsDisk) {
             lane.execute(timed);

@@ -7,7 +7,7 @@ import io.consenso.ConsensusException;
 import java.io.IOError;
 import java.io.IOException;
 
-/** Tells the errors of a local disk from other exceptions of a state that lies in files. */
+/** Distinguishes the errors of a local disk from other exceptions of a state in files. */
 final class DiskErrors {
     /** Causes may form a cycle. */
     private static final int CAUSES_MAX = 32;

@@ -94,7 +94,7 @@ public final class StateCheck {
         passedIndex = index;
     }
 
-    /** A state machine need not support two snapshots at a time. */
+    /** Returns whether a check reads a snapshot. A state machine need not support two at a time. */
     boolean holdsSnapshot() {
         return holdsSnapshot;
     }

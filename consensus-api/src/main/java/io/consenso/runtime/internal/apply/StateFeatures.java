@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows the applied position besides the state machine: digests, checks, views, the feed and the alarm for timers.
+ * Holds the parts that follow the applied position: digests, checks, views, the feed and the alarm for timers.
  * Apply lane only, unless a method is public.
  */
 public final class StateFeatures {
@@ -67,7 +67,7 @@ public final class StateFeatures {
         return views.isPresent();
     }
 
-    /** Returns whether the state machine has effects or views, or lies in files. */
+    /** Returns whether the state machine has effects, views or files. */
     public boolean isAny() {
         return isAny;
     }
@@ -99,7 +99,7 @@ public final class StateFeatures {
         views.ifPresentOrElse(open -> open.afterLast(task), task);
     }
 
-    /** Shows subscribers and checks that the state is at this entry. */
+    /** Reports to the feed and to the check that the state is at this entry. */
     void publish(long index) {
         if (effects != null) {
             effects.feed().publish(index);

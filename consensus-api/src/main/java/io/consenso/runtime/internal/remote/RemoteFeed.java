@@ -19,7 +19,7 @@ import java.util.function.Function;
 record RemoteFeed(ReplicaContext context, ServedReplica replica) {
     private static final int PAGE_BYTES_MAX = 256 << 10;
 
-    /** A request of a client that is gone takes its place at most this long. */
+    /** A request of a disconnected client counts against the limit at most this long. */
     private static final long WAIT_MILLIS_MAX = 5_000;
 
     /** @param withValue returns a reply with these bytes, or throws if there is no room for them */

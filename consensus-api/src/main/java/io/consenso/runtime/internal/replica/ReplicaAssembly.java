@@ -119,7 +119,7 @@ final class ReplicaAssembly {
                     new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots),
                     newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
-            // The restored sessions draw from the budget, and a state in files is open.
+            // The restored sessions use the memory budget, and a state in files is open.
             apply.close();
             throw t;
         }

@@ -108,7 +108,8 @@ final class ReplicaReads {
         return apply.features().feed().isEmpty()
                 ? CompletableFuture.failedFuture(noFeed())
                 : MappedFuture.of(
-                        query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null), passed -> EventPosition.after(position.get()));
+                        query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null),
+                        passed -> EventPosition.after(position.get()));
     }
 
     private ConsensusException noFeed() {
