@@ -58,6 +58,10 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         engine = Protocol.named(engine).word();
         data = data == null ? Path.of("data", "ledger", engine) : data;
+        int portMax = 65_536 - IDS.size();
+        if (port < 1 || port > portMax) {
+            throw new IllegalArgumentException("--port must be from 1 to " + portMax + ", but is " + port);
+        }
         for (int i = 0; i < IDS.size(); i++) {
             if (!LocalCluster.isFree(port + i)) {
                 throw new IOException("port " + (port + i) + " is in use; choose another with --port (and --data)");

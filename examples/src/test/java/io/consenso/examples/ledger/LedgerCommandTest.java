@@ -46,6 +46,19 @@ class LedgerCommandTest {
         }
     }
 
+    @Test
+    void upRefusesAnInvalidPortBeforeItStartsANode(@TempDir Path data) {
+        for (int first : List.of(0, 65_534)) {
+            var text = new StringWriter();
+            int exitCode = LedgerCommand.commandLine()
+                    .setErr(new PrintWriter(text, true))
+                    .execute("up", "--port=" + first, "--data=" + data);
+            assertThat(exitCode).isEqualTo(2);
+            assertThat(text.toString()).contains("--port must be from 1 to 65533");
+            assertThat(data).isEmptyDirectory();
+        }
+    }
+
     private void useAccounts() {
         assertThat(run(0, "open ann 1000")).contains("ann has 1000");
         run(0, "open bob 0");
