@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -92,12 +91,31 @@ final class StateFiles {
                 deleteQuietly(child);
             }
         }
+        if (children(storedFiles()).isEmpty()) {
+            requireLinks();
+        }
+    }
+
+    /** Without links, the first snapshot would replace the log, and then no start could open it. */
+    private void requireLinks() throws IOException {
+        Path file = Files.write(root.resolve(CAPTURE + "file"), new byte[0]);
+        Path link = root.resolve(CAPTURE + "link");
+        try {
+            Files.createLink(link, file);
+        } catch (IOException | UnsupportedOperationException e) {
+            throw new IOException("a DiskState needs hard links, but none can be created in " + root + ": " + e, e);
+        } finally {
+            deleteQuietly(link);
+            deleteQuietly(file);
+        }
     }
 
     /** The deepest directory that exists may be one whose name a killed process has not synced. */
     private void create(Path directory) throws IOException {
-        Path parent = Objects.requireNonNull(directory.getParent());
-        if (!Files.isDirectory(directory)) {
+        Path parent = directory.getParent();
+        if (parent == null) {
+            return;
+        } else if (!Files.isDirectory(directory)) {
             create(parent);
             Files.createDirectory(directory);
         } else if (!Files.isWritable(parent) || !Files.isReadable(parent)) {
