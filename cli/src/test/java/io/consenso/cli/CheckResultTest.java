@@ -19,7 +19,7 @@ class CheckResultTest {
     private static final List<PeerId> IDS = List.of(PeerId.of("a"), PeerId.of("b"), PeerId.of("c"), PeerId.of("d"));
     private static final Membership GROUP = Membership.of(IDS.subList(0, 3)).withLearner(IDS.get(3), "");
 
-    /** Each letter is the digest of a member, and a hyphen stands for none. The fourth member is a learner. */
+    /** Each letter is the digest of a member, and a hyphen means that it has none. The fourth member is a learner. */
     private static CheckResult resultOf(String letters, Divergences.Report... reports) {
         Map<PeerId, StateDigest> digests = new LinkedHashMap<>();
         for (int i = 0; i < letters.length(); i++) {

@@ -55,7 +55,7 @@ abstract class AccountCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Prints a line, and returns false if nobody reads the output any more. */
+    /** Prints a line, and returns false if the output is closed. */
     final boolean print(String line) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
