@@ -11,6 +11,7 @@ module io.consenso.api {
     requires org.slf4j;
 
     exports io.consenso;
+    exports io.consenso.autopilot;
     exports io.consenso.client;
     exports io.consenso.engine;
     exports io.consenso.engine.parts;

@@ -30,7 +30,8 @@ class PackageLineTest {
             "io.consenso.engine",
             "io.consenso.engine.parts..",
             "io.consenso.runtime..",
-            "io.consenso.client..");
+            "io.consenso.client..",
+            "io.consenso.autopilot..");
 
     private static final String RUNTIME = "io.consenso.runtime";
 
@@ -93,6 +94,17 @@ class PackageLineTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAPackage(RUNTIME).and(not(belongToAnyOf(ReplicaOptions.class, ReplicaListener.class))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void theAutopilotUsesOnlyThePublicApi() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.consenso.autopilot..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.consenso..internal..", "io.consenso.runtime.proto..", "io.consenso.engine..")
                 .check(CLASSES);
     }
 

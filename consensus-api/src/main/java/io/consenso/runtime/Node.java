@@ -117,6 +117,16 @@ public final class Node implements AutoCloseable {
         return resources.self();
     }
 
+    /** Returns the transport, which this node closes. The application may use it for frames of its own. */
+    public Transport transport() {
+        return resources.transport();
+    }
+
+    /** Returns the source of time, randomness and threads. */
+    public Host host() {
+        return resources.host();
+    }
+
     /** Returns the memory budget, which tells its size, its use and its refusals. */
     public MemoryBudget budget() {
         return resources.budget();

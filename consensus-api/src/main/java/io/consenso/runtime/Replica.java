@@ -19,6 +19,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.ReadMode;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
+import io.consenso.Standing;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.Status;
@@ -257,6 +258,45 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return node;
     }
 
+    /** Returns the name of the group. */
+    public String group() {
+        return group;
+    }
+
+    /** Returns whether this replica is a member, or how far it is from that. This is cheap. */
+    public Standing standing() {
+        return running.standing();
+    }
+
+    /**
+     * Lets a replica that was started with {@link Builder#joinOrFound} form a group. Call it with the same founders on all
+     * of them; {@link #standing} shows when the group is formed. The storage keeps the founders, so later calls have no
+     * effect, and neither has a call after the replica has joined a group. An existing group can still add the replica.
+     *
+     * <p>Founders that all have an empty storage form a group even if one of this name exists elsewhere. The autopilot
+     * checks that first.
+     *
+     * @param founders from {@link Membership#of}. Only this replica, if its storage contains a restored backup
+     * @throws IllegalArgumentException if the founders do not suit this replica or its options
+     * @throws IllegalStateException if the replica was started in another way
+     */
+    public void found(Membership founders) {
+        running.found(founders);
+    }
+
+    /**
+     * Sets or clears a line for operators that says what the group waits for. It appears in {@code consenso status}, and
+     * after the problem in {@link #health}. It does not change whether the replica is ready.
+     */
+    public void advise(Optional<String> advice) {
+        running.advise(advice);
+    }
+
+    /** Returns the line of {@link #advise}, which the autopilot sets. */
+    public Optional<String> advice() {
+        return running.advice();
+    }
+
     /** Returns how many sessions the group has, as far as this replica has applied the log. */
     public int sessions() {
         return running.sessions();
@@ -335,6 +375,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
         private boolean replaceLostStorage;
         private Collection<PeerId> witnesses = List.of();
         private boolean joins;
+        private boolean mayFound;
         private final List<ReplicaListener> listeners = new ArrayList<>();
 
         Builder(Node node, String group) {
@@ -381,6 +422,16 @@ public final class Replica implements GroupCalls, AutoCloseable {
         public Builder join() {
             joins = true;
             return this;
+        }
+
+        /**
+         * Leaves open whether this replica joins a group or forms one. With the data of a member, it returns to its group.
+         * Otherwise it waits until it is added, as with {@link #join}, or until {@link Replica#found} is called. A restored
+         * backup waits only for the latter.
+         */
+        public Builder joinOrFound() {
+            mayFound = true;
+            return join();
         }
 
         /** Sets the protocol. Required. */
@@ -510,7 +561,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
                                 () -> StoredState.emptyWithId(
                                         node.resources().host().random().nextLong() | 1));
                 Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
-                GroupSetup<?> setup = new GroupSetup<>(founders, protocol, replication.style());
+                GroupSetup<?> setup = new GroupSetup<>(founders, mayFound, protocol, replication.style());
                 replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
             } catch (Throwable t) {
                 node.release(group);

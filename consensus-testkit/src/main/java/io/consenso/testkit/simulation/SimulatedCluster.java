@@ -12,6 +12,9 @@ import io.consenso.ReplicatedState;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.autopilot.WantedMembers;
 import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
@@ -79,6 +82,9 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     private final Map<PeerId, MemberSetup> setups = new HashMap<>();
     private Set<MemberSetup.Kind> knownSetups = Set.of(MemberSetup.Kind.AGREED);
+    private final Map<PeerId, Autopilot> autopilots = new HashMap<>();
+    private Optional<Function<PeerId, WantedMembers>> wanted = Optional.empty();
+    private Function<PeerId, AutopilotOptions> autopilotOptions = peer -> AutopilotOptions.defaults();
     private boolean closesMachines;
     private Consumer<PeerId> diskReplaced = peer -> {};
 
@@ -159,6 +165,23 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     public SimulatedCluster<S> formWithout(PeerId... missing) {
         formWithout = List.of(missing);
         return this;
+    }
+
+    /**
+     * Starts each replica from now on with an {@link Autopilot}, in place of voters or {@link #joining}. The address of a
+     * node is its id.
+     */
+    public SimulatedCluster<S> autopilot(
+            Function<PeerId, WantedMembers> wantedBy, Function<PeerId, AutopilotOptions> optionsOf) {
+        wanted = Optional.of(wantedBy);
+        autopilotOptions = optionsOf;
+        return this;
+    }
+
+    /** Returns the autopilot of a member; empty if the member is down or was started without one. */
+    public Optional<Autopilot> autopilot(PeerId peer) {
+        return Optional.ofNullable(autopilots.get(peer))
+                .filter(last -> replica(peer).equals(Optional.of(last.replica())));
     }
 
     /** Makes these members witnesses. Call this before the start. */
@@ -424,10 +447,10 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     }
 
     private Replica start(SimulatedNode node, ReplicatedState machine, boolean replaceLostStorage) throws IOException {
-        boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS) && !joining.contains(node.peer());
+        boolean joins = joining.contains(node.peer()) || wanted.isPresent();
+        boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS) && !joins;
         boolean hasOtherSettings = isMisconfigured(node, MemberSetup.Kind.OTHER_SETTINGS);
         Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
-        boolean joins = joining.contains(node.peer());
         Replica.Builder builder = node.runtime(() -> Node.start(
                         transports.apply(node, node.transport()),
                         self -> storages.apply(node, node.storage()),
@@ -450,11 +473,17 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
             builder.join();
         }
         listeners.forEach(listenerOf -> builder.listener(listenerOf.apply(node.peer())));
-        Replica replica = builder.start();
+        Replica replica = wanted.isPresent() ? startAutopilot(node.peer(), builder) : builder.start();
         if (hasOtherVoters || hasOtherSettings) {
             throw new AssertionError(node.peer() + " started with other voters or settings than its group has");
         }
         return replica;
+    }
+
+    private Replica startAutopilot(PeerId peer, Replica.Builder builder) throws IOException {
+        Autopilot started = Autopilot.start(builder, wanted.orElseThrow().apply(peer), autopilotOptions.apply(peer));
+        autopilots.put(peer, started);
+        return started.replica();
     }
 
     /** The storage records the voters and the settings once it belongs to a group. */

@@ -8,6 +8,7 @@ import static io.consenso.lab.documents.OptionTables.OWN_ADDRESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.client.ClientOptions;
 import io.consenso.coordination.agreement.ByzantineOptions;
 import io.consenso.coordination.agreement.ConsistencyOptions;
@@ -59,6 +60,7 @@ class OptionsPageTest {
             TlsOptions.in(Path.of("tls")),
             RocksOptions.defaults(),
             ClientOptions.defaults(),
+            AutopilotOptions.defaults(),
             CoordinationOptions.of(GIVEN_PEER),
             CentralServerOptions.of(GIVEN_PEER),
             TokenRingOptions.defaults(),

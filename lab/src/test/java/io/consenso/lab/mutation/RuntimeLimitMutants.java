@@ -29,7 +29,7 @@ final class RuntimeLimitMutants {
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
                         "StartChecks",
-                        "state.group().ifPresent(setup::requireFits);",
+                        "state.group().or(state::founding).ifPresent(setup::requireFits);",
                         "",
                         "ReplicaFormationTest#aReplicaDoesNotStartWithOtherVotersThanItsGroupHas"),
                 mutant(

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * The configuration that all members of a group must share.
  *
  * @param founders the members that form the group; empty if this replica joins an existing one
+ * @param mayFound whether a replica without founders can be given some later
  * @param <M> the engine's message type
  */
-public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engine, Style style) {
+public record GroupSetup<M>(Optional<Membership> founders, boolean mayFound, EngineFactory<M> engine, Style style) {
     private static final int DESCRIPTION_LENGTH_MAX = 4_000;
 
     /** Returns the configuration that is stored with the log and compared at each start. */
@@ -28,7 +29,8 @@ public record GroupSetup<M>(Optional<Membership> founders, EngineFactory<M> engi
         return founders.map(this::config);
     }
 
-    private GroupConfig config(Membership voters) {
+    /** Returns the configuration of a group with these founders. */
+    public GroupConfig config(Membership voters) {
         return GroupConfig.newBuilder()
                 .addAllVoters(voters.voters().stream().map(PeerId::value).toList())
                 .setSettings(engine.settings(voters))

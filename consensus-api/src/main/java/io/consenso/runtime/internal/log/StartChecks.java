@@ -15,7 +15,7 @@ import java.util.TreeSet;
 public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredState state) {
     /** Throws {@link IllegalArgumentException} if the data is of other voters or settings, or of a newer version. */
     public void requireSettings() {
-        state.group().ifPresent(setup::requireFits);
+        state.group().or(state::founding).ifPresent(setup::requireFits);
         requireCommands();
         SupportedVersion.require(state.version(), context.version());
     }
@@ -24,6 +24,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
     public void requireVoters(Optional<Membership> ofSnapshot) {
         requireRestored(ofSnapshot);
         requireFormerVoters(ofSnapshot);
+        requireUnbound();
     }
 
     /**
@@ -46,7 +47,9 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
         if (state.isRestored() && ofSnapshot.isEmpty()) {
             throw new IllegalArgumentException("the backup was not restored completely; restore it again");
         }
-        if (state.isRestored() && !ofSnapshot.equals(setup.founders())) {
+        Optional<Membership> founders =
+                setup.mayFound() ? Optional.of(Membership.of(List.of(context.self()))) : setup.founders();
+        if (state.isRestored() && !ofSnapshot.equals(founders)) {
             throw new IllegalArgumentException(
                     "this storage contains a backup; start the replica as the only voter, then add the others");
         }
@@ -73,6 +76,17 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
                     + (ofSnapshot.isPresent() ? ofSnapshot.get().voters() : known)
                     + "; start the replica with the same voters as before, and change the members afterwards"
                     + (ofSnapshot.isPresent() ? "" : ". If this list is wrong, name the difference in formWithout"));
+        }
+    }
+
+    /** Throws {@link IllegalArgumentException} if this storage may have confirmed founders that it has not recorded. */
+    private void requireUnbound() {
+        if (setup.mayFound()
+                && !state.isMember()
+                && state.founding().isEmpty()
+                && !state.peers().storedPeers().isEmpty()) {
+            throw new IllegalArgumentException("this storage has begun to form a group with "
+                    + state.peers().storedPeers() + "; start the replica with its voters until the group is formed");
         }
     }
 

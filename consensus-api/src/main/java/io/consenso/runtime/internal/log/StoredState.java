@@ -37,9 +37,10 @@ public final class StoredState {
     private final boolean isRestored;
     private Optional<Continuation> restore = Optional.empty();
     private long groupId;
-    private long storageId;
+    private volatile long storageId;
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
+    private Optional<GroupConfig> founding;
     private final Set<Long> replaced = new TreeSet<>();
 
     private MemberKind kind;
@@ -75,6 +76,7 @@ public final class StoredState {
             hasJoined = state.getJoined();
             kind = state.getWitness() ? MemberKind.WITNESS : MemberKind.FULL;
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
+            founding = state.hasFounding() ? Optional.of(state.getFounding()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
@@ -94,8 +96,22 @@ public final class StoredState {
     }
 
     /** Returns whether this storage contains a backup, and no group was formed on it yet. */
-    boolean isRestored() {
-        return isRestored;
+    public boolean isRestored() {
+        return isRestored && !isMember();
+    }
+
+    /** Returns the group that this replica was told to form after its start, until it is a member. */
+    public Optional<GroupConfig> founding() {
+        return founding;
+    }
+
+    /**
+     * Binds this storage to one set of founders. Stored with the next write, so before any confirmation is sent. Otherwise
+     * it could confirm two groups, and both could be formed.
+     */
+    public void beginFounding(GroupConfig config) {
+        founding = Optional.of(config);
+        changed = true;
     }
 
     void setKind(MemberKind started) {
@@ -153,7 +169,7 @@ public final class StoredState {
         }
     }
 
-    /** Returns the storage id of this replica in the group. */
+    /** Returns the storage id of this replica in the group. Any thread. */
     public long storageId() {
         return storageId;
     }
@@ -186,6 +202,7 @@ public final class StoredState {
         group = Optional.of(
                 restore.map(begun -> config.toBuilder().addContinuations(begun).build())
                         .orElse(config));
+        founding = Optional.empty();
         hasJoined = exists;
         // If this replica has lost the storage of a founder, it is not that founder any more.
         if (exists) {
@@ -320,7 +337,9 @@ public final class StoredState {
             state.setVersion(EntryCodec.toProto(version));
         }
         state.setStorageId(storageId);
+        state.setRestored(isRestored());
         group.ifPresent(state::setGroup);
+        founding.ifPresent(state::setFounding);
         return state.build().toByteArray();
     }
 }

@@ -5,6 +5,8 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.Standing;
+import io.consenso.Standing.Phase;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
@@ -48,6 +50,7 @@ public final class CurrentEngine<M> {
     private final Pacing pacing;
     private final ReadAhead readAhead;
     private final StoredDamage damage;
+    private final boolean isBackup;
 
     private Optional<SnapshotMeta> restored;
     private Engine<M> engine;
@@ -56,6 +59,10 @@ public final class CurrentEngine<M> {
     private volatile @Nullable Repair<M> repair;
 
     private volatile Optional<Membership> founders;
+
+    /** The members with which this replica forms the group, until it is a member. */
+    private volatile Optional<Membership> founding;
+
     private volatile Progress progress;
 
     /** The last index that the apply lane was told to apply, or has restored. */
@@ -81,15 +88,44 @@ public final class CurrentEngine<M> {
         this.restored = restored;
         damage = new StoredDamage(context, setup, log, parts.snapshots().store());
         founders = log.stored().founders();
+        founding = formation.founding();
+        isBackup = log.stored().isRestored();
         Optional<Membership> members =
-                restored.map(SnapshotMeta::membership).or(() -> founders).or(setup::founders);
-        progress = IdleEngine.progress(
+                restored.map(SnapshotMeta::membership).or(() -> founders).or(() -> founding);
+        progress = idleProgress(members);
+        engine = new IdleEngine<>(progress);
+        members.ifPresent(formation::follow);
+    }
+
+    private Progress idleProgress(Optional<Membership> members) {
+        return IdleEngine.progress(
                 setup.kind().firstRole(members.isPresent()),
                 0,
                 restored.map(SnapshotMeta::index).orElse(0L),
                 members.orElse(Membership.of(List.of(context.self()))));
-        engine = new IdleEngine<>(progress);
-        members.ifPresent(formation::follow);
+    }
+
+    /** Begins to form a group, unless the storage is bound to one. Any thread. */
+    public void found(Membership members) {
+        parts.lane().submit(() -> {
+            if (formation.found(members)) {
+                founding = Optional.of(members);
+                engine = new IdleEngine<>(idleProgress(founding));
+                beginIfMember();
+            }
+        });
+    }
+
+    /** Any thread. */
+    public Standing standing() {
+        Optional<Membership> formedBy = founders;
+        Optional<Membership> forming = founding;
+        long storageId = log.stored().storageId();
+        if (formedBy.isPresent()) {
+            return new Standing(isMember() ? Phase.MEMBER : Phase.OUTSIDE, formedBy, storageId);
+        }
+        Phase unbound = isBackup ? Phase.RESTORED : Phase.EMPTY;
+        return new Standing(forming.isPresent() ? Phase.FOUNDING : unbound, forming, storageId);
     }
 
     Engine<M> get() {

@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class GroupFormation {
     private final PeerStorages peers;
     private final RemovalNotices removals;
     private final GroupSetup<?> setup;
+    private final Founders founders;
     private final MemberAddresses addresses;
     private final StorageFence fence;
     private final Invitations invitations;
@@ -54,10 +56,11 @@ public final class GroupFormation {
         peers = stored.peers();
         removals = new RemovalNotices(context, peers, frames);
         this.setup = setup;
+        founders = new Founders(setup, stored);
         addresses = new MemberAddresses(context);
-        introductions = new Introductions(context, setup, stored, frames, addresses);
+        introductions = new Introductions(context, founders, stored, frames, addresses);
         confirmations = new Confirmations(context, setup, stored);
-        invitations = new Invitations(context, setup, stored, frames, addresses, introductions, confirmations);
+        invitations = new Invitations(context, founders, stored, frames, addresses, introductions, confirmations);
         fence = new StorageFence(context, setup, stored, frames, invitations);
         stored.group().ifPresent(context.identity()::joined);
         joinIfConfirmed();
@@ -68,9 +71,26 @@ public final class GroupFormation {
         return stored.isMember();
     }
 
+    /** Returns the members with which this replica forms the group, unless it is a member or waits to join. */
+    public Optional<Membership> founding() {
+        return isMember() ? Optional.empty() : founders.members();
+    }
+
+    /** Begins to form a group. Returns false if this storage is bound to one already. */
+    public boolean found(Membership members) {
+        if (isMember() || founders.config().isPresent()) {
+            return false;
+        }
+        LOG.info("{}: {}", context.name(), setup.engine().describe(members));
+        stored.beginFounding(setup.config(members));
+        follow(members);
+        joinIfConfirmed();
+        return true;
+    }
+
     private void joinIfConfirmed() {
-        if (!isMember() && setup.founders().map(confirmations::areEnough).orElse(false)) {
-            join(setup.config().orElseThrow(), false);
+        if (!isMember() && founders.members().map(confirmations::areEnough).orElse(false)) {
+            join(founders.config().orElseThrow(), false);
         }
     }
 
@@ -133,8 +153,8 @@ public final class GroupFormation {
      * started as a founder needs an invitation.
      */
     private void joinGroupOf(Introduction introduction) {
-        boolean isInvited = setup.founders().isEmpty() || introduction.getInvitation() != 0;
-        if (!isMember() && isInvited && introduction.getMember()) {
+        boolean isInvited = founders.members().isEmpty() || introduction.getInvitation() != 0;
+        if (!isMember() && !stored.isRestored() && isInvited && introduction.getMember()) {
             if (!setup.fits(introduction.getGroup())) {
                 throw new IllegalStateException("a member has introduced itself with a group of "
                         + GroupSetup.describe(introduction.getGroup()) + ", but this replica was started with "
@@ -171,7 +191,11 @@ public final class GroupFormation {
      * then the configuration of this replica is wrong.
      */
     public void onConfigMismatch(PeerId from, Introduction introduction) {
-        if (!introductions.isSameGroup(from, introduction) && introduction.getMember() && !isMember()) {
+        // Founders that were given after the start may be outdated. The group can still invite this replica.
+        if (!introductions.isSameGroup(from, introduction)
+                && introduction.getMember()
+                && !isMember()
+                && !setup.mayFound()) {
             throw new IllegalStateException(introductions.mismatch(from, introduction));
         }
     }

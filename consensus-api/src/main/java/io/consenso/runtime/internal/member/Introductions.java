@@ -30,7 +30,7 @@ public final class Introductions {
     private static final Logger LOG = LoggerFactory.getLogger(Introductions.class);
 
     private final ReplicaContext context;
-    private final GroupSetup<?> setup;
+    private final Founders founders;
     private final StoredState stored;
     private final FrameSender frames;
     private final MemberAddresses addresses;
@@ -44,12 +44,12 @@ public final class Introductions {
 
     Introductions(
             ReplicaContext context,
-            GroupSetup<?> setup,
+            Founders founders,
             StoredState stored,
             FrameSender frames,
             MemberAddresses addresses) {
         this.context = context;
-        this.setup = setup;
+        this.founders = founders;
         this.stored = stored;
         this.frames = frames;
         this.addresses = addresses;
@@ -93,7 +93,7 @@ public final class Introductions {
     }
 
     private Optional<GroupConfig> group() {
-        return stored.isMember() ? stored.group() : setup.config();
+        return stored.isMember() ? stored.group() : founders.config();
     }
 
     /**

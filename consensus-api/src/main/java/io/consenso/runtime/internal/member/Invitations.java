@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Backoff;
@@ -32,7 +31,7 @@ public final class Invitations {
     private static final Logger LOG = LoggerFactory.getLogger(Invitations.class);
 
     private final ReplicaContext context;
-    private final GroupSetup<?> setup;
+    private final Founders founders;
     private final StoredState stored;
     private final PeerStorages peers;
     private final FrameSender frames;
@@ -63,14 +62,14 @@ public final class Invitations {
 
     Invitations(
             ReplicaContext context,
-            GroupSetup<?> setup,
+            Founders founders,
             StoredState stored,
             FrameSender frames,
             MemberAddresses addresses,
             Introductions introductions,
             Confirmations confirmations) {
         this.context = context;
-        this.setup = setup;
+        this.founders = founders;
         this.stored = stored;
         peers = stored.peers();
         this.frames = frames;
@@ -188,13 +187,13 @@ public final class Invitations {
     }
 
     private Set<PeerId> founders() {
-        return setup.founders().map(Membership::voters).orElse(Collections.emptySortedSet());
+        return founders.members().map(Membership::voters).orElse(Collections.emptySortedSet());
     }
 
     /** Warns only after several seconds, because processes never start at the same moment. */
     private void logMissing(List<PeerId> missing) {
         Set<PeerId> now = Set.copyOf(missing);
-        if (!stored.isMember() && !isLossLogged && backoff.isLongest() && !now.equals(missingLogged)) {
+        if (isStartedAsFounder() && !isLossLogged && backoff.isLongest() && !now.equals(missingLogged)) {
             missingLogged = now;
             LOG.warn(
                     "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
@@ -202,6 +201,10 @@ public final class Invitations {
                     context.name(),
                     missing);
         }
+    }
+
+    private boolean isStartedAsFounder() {
+        return !stored.isMember() && founders.setup().founders().isPresent();
     }
 
     void sendHello(PeerId peer) {
@@ -227,7 +230,7 @@ public final class Invitations {
 
     /** If this replica has an empty storage, says once how it can return to a group that knows another one. */
     void logLostStorage() {
-        if (!stored.isMember() && !isLossLogged) {
+        if (!stored.isMember() && !isLossLogged && !founders.setup().mayFound()) {
             isLossLogged = true;
             LOG.warn(
                     "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "

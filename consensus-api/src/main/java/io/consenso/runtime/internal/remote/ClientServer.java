@@ -373,6 +373,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setMembership(MembershipCodec.toByteString(status.membership()))
                 .setLive(health.isLive());
         health.problem().ifPresent(report::setProblem);
+        replica.advice().ifPresent(report::setAdvice);
         replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
         return ClientReply.newBuilder().setStatus(report);
     }

@@ -14,6 +14,7 @@ import io.consenso.Status;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.proto.CheckReply;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,4 +52,6 @@ public interface ServedReplica {
     Status status();
 
     Health health();
+
+    Optional<String> advice();
 }

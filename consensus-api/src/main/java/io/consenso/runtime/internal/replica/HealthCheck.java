@@ -7,16 +7,21 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
-record HealthCheck(ReplicaContext context, ReplicaAssembly parts) {
+record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
     /** A write or a call of the state machine hangs if it takes longer. */
     private static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
 
     Health health() {
         Optional<String> end =
                 parts.isClosed() ? Optional.of("closed") : parts.loop.fault().map(cause -> "halted: " + cause);
-        return new Health(end.isEmpty(), end.or(this::problem));
+        return new Health(end.isEmpty(), end.or(() -> problem().map(this::withAdvice)));
+    }
+
+    private String withAdvice(String problem) {
+        return advice.get().map(text -> problem + "; " + text).orElse(problem);
     }
 
     Optional<String> damage() {

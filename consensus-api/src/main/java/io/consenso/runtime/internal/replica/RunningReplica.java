@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.Divergence;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
@@ -14,6 +15,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
+import io.consenso.Standing;
 import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
@@ -23,6 +25,7 @@ import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.member.LongIds;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -50,6 +53,7 @@ public final class RunningReplica implements ServedReplica {
     private final ReplicaReads reads;
     private final CheckCalls checks;
     private final Supplier<Optional<PeerId>> leader;
+    private volatile Optional<String> advice = Optional.empty();
 
     /** Restores the newest snapshot and starts the replica. */
     public RunningReplica(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication)
@@ -60,7 +64,7 @@ public final class RunningReplica implements ServedReplica {
         requests = parts.requests;
         apply = parts.apply;
         loop = parts.loop;
-        health = new HealthCheck(context, parts);
+        health = new HealthCheck(context, parts, this::advice);
         leader = () -> parts.loop.progress().leader();
         reads = new ReplicaReads(context, setup.kind(), parts, leader);
         checks = new CheckCalls(context, setup.kind(), parts);
@@ -190,6 +194,40 @@ public final class RunningReplica implements ServedReplica {
                 parts.log.latency(),
                 apply.latency(),
                 loop.fault());
+    }
+
+    public Standing standing() {
+        return loop.engine().standing();
+    }
+
+    public void found(Membership founders) {
+        PeerId self = context.self();
+        if (!setup.mayFound()) {
+            throw new IllegalStateException("only a replica that was started with joinOrFound() takes founders");
+        } else if (!founders.isVoter(self)
+                || founders.isWitness(self) == setup.kind().hasState()) {
+            throw new IllegalArgumentException("the founders " + founders + " must contain " + self + " as a "
+                    + (setup.kind().hasState() ? "voter with data" : "witness"));
+        } else if (!founders.equals(Membership.of(founders.voters(), founders.witnesses()))) {
+            throw new IllegalArgumentException("the founders must come from Membership.of");
+        } else if (standing().phase() == Standing.Phase.RESTORED
+                && founders.voters().size() > 1) {
+            throw new IllegalArgumentException(
+                    "this storage contains a backup, so " + self + " must be the only founder");
+        }
+        LongIds.requireAllowed(context.options(), founders.voters());
+        // Throws if the options do not suit the founders.
+        setup.engine().describe(founders);
+        loop.engine().found(founders);
+    }
+
+    public void advise(Optional<String> text) {
+        advice = text.map(ForeignText::line);
+    }
+
+    @Override
+    public Optional<String> advice() {
+        return advice;
     }
 
     public int sessions() {

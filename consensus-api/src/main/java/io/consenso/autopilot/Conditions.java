@@ -1,0 +1,83 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Tells a member in which condition the other processes are, from their answers.
+ *
+ * @param settleNanos how long a founder may take longer than the others to become a member
+ */
+record Conditions(Situation now, long settleNanos) {
+    /** Returns whether the peer has the storage that the group knows, and is ready. */
+    boolean isHealthy(PeerId peer) {
+        return now.members().contains(peer)
+                && now.says(
+                        peer,
+                        report -> report.phase() == Phase.MEMBER
+                                && report.health().isReady()
+                                && !isForeign(report)
+                                && !hasOtherStorage(peer, report));
+    }
+
+    /** Returns whether the peer runs, and has no data that would keep it from following this group. */
+    boolean isUsable(PeerId peer) {
+        return now.says(peer, report -> report.health().isLive() && !isForeign(report));
+    }
+
+    /** Returns whether this member has said that it lacks its storage, after the members last changed. */
+    boolean hasLostStorage(PeerId peer) {
+        Answer answer = now.answers().get(peer);
+        if (answer == null || !isUsable(peer) || peer.equals(now.self())) {
+            return false;
+        }
+        long sinceChange = answer.askedAtNanos() - now.membersSinceNanos();
+        return switch (answer.report().phase()) {
+            case EMPTY, RESTORED -> sinceChange >= 0;
+            // It cannot become a member by itself if another founder is gone.
+            case FOUNDING -> sinceChange >= settleNanos;
+            case OUTSIDE, MEMBER -> sinceChange >= 0 && hasOtherStorage(peer, answer.report());
+        };
+    }
+
+    /** Before their first change, the members contain no storage ids. Then a founder is a member from the start. */
+    private boolean hasOtherStorage(PeerId peer, Report report) {
+        long known = now.members().member(peer).storageId();
+        return known == 0
+                ? report.phase() == Phase.OUTSIDE
+                : known != report.standing().storageId();
+    }
+
+    boolean isForeign(Report report) {
+        if (!report.hasGroup()) {
+            return report.phase() == Phase.RESTORED;
+        }
+        Report own = now.own();
+        return !report.standing().founders().equals(own.standing().founders())
+                || report.identity()
+                        .flatMap(other -> own.identity().filter(other::differsFrom))
+                        .isPresent();
+    }
+
+    /** Says what is wrong with these peers. */
+    String describe(List<PeerId> peers) {
+        return peers.stream().map(peer -> peer + " " + describe(peer)).collect(Collectors.joining("; "));
+    }
+
+    private String describe(PeerId peer) {
+        Optional<Report> report = now.report(peer);
+        if (report.isEmpty()) {
+            return "does not answer (start it, or take it from the wanted members)";
+        } else if (isForeign(report.get())) {
+            return "has the data of another group or history (delete that data, so that it can join)";
+        } else if (now.members().contains(peer) && hasLostStorage(peer)) {
+            return "has lost its data";
+        }
+        return "is not ready (" + report.get().health().problem().orElse("not a voter yet") + ")";
+    }
+}

@@ -1,0 +1,53 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import java.util.Optional;
+
+/** What the autopilot does next. */
+sealed interface Step {
+    /** Returns a line for operators, unless all is as wanted. */
+    Optional<String> advice();
+
+    /** The group has the wanted members, and all are ready. */
+    record Rest() implements Step {
+        @Override
+        public Optional<String> advice() {
+            return Optional.empty();
+        }
+    }
+
+    /** Nothing can be done safely. */
+    record Wait(String reason) implements Step {
+        @Override
+        public Optional<String> advice() {
+            return Optional.of(reason);
+        }
+    }
+
+    /** This replica begins to form a group. */
+    record Found(Membership founders) implements Step {
+        @Override
+        public Optional<String> advice() {
+            return Optional.of("founds the group " + founders);
+        }
+    }
+
+    /** The leader changes the members. */
+    record Change(String purpose, Membership next) implements Step {
+        @Override
+        public Optional<String> advice() {
+            return Optional.of("the leader " + purpose);
+        }
+    }
+
+    /** The leader is not wanted any more. */
+    record HandOver(PeerId to) implements Step {
+        @Override
+        public Optional<String> advice() {
+            return Optional.of("the leader hands over to " + to + ", because it is not wanted");
+        }
+    }
+}

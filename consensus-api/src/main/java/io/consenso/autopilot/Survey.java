@@ -1,0 +1,119 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.PeerId;
+import io.consenso.autopilot.proto.Inquiry;
+import io.consenso.runtime.Node;
+import io.consenso.spi.Frame;
+import io.consenso.spi.Transport;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the other processes for their reports, and answers their questions. An answer repeats the time of its question, so
+ * a late frame never passes for a recent one. Thread-safe.
+ */
+final class Survey implements Transport.Receiver {
+    /** Precedes the name of the group in these frames. */
+    static final String PREFIX = "autopilot/";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Survey.class);
+    private static final int FRAME_BYTES_MAX = 256 << 10;
+
+    private final Transport transport;
+    private final String channel;
+    private final long asker;
+    private final Supplier<Report> own;
+
+    // Guarded by this.
+    private final Map<PeerId, Answer> answers = new TreeMap<>();
+    private Set<PeerId> asked = Set.of();
+    private Optional<PeerId> firstWithGroup = Optional.empty();
+    private boolean isInvalidLogged;
+
+    Survey(Node node, String group, Supplier<Report> own) {
+        this.own = own;
+        transport = node.transport();
+        channel = PREFIX + group;
+        asker = node.host().random().nextLong();
+    }
+
+    void start() {
+        transport.subscribe(channel, this);
+    }
+
+    /** Asks these peers, and forgets the others. */
+    void ask(Set<PeerId> peers, long nowNanos) {
+        synchronized (this) {
+            asked = peers;
+            answers.keySet().retainAll(peers);
+        }
+        Frame question = frame(Inquiry.newBuilder().setAsker(asker).setAskedAtNanos(nowNanos));
+        peers.forEach(peer -> transport.send(channel, peer, question));
+    }
+
+    private Frame frame(Inquiry.Builder inquiry) {
+        return Frame.of(Bytes.wrap(inquiry.setState(own.get().encode()).build().toByteArray()));
+    }
+
+    @Override
+    public void onFrame(PeerId from, Bytes frame) {
+        try {
+            if (frame.length() > FRAME_BYTES_MAX) {
+                throw new IllegalArgumentException("it has " + frame.length() + " bytes");
+            }
+            Inquiry inquiry = Inquiry.parseFrom(frame.asByteBuffer());
+            note(from, inquiry, Report.decode(inquiry.getState()));
+            if (!inquiry.getAnswer()) {
+                transport.send(channel, from, frame(inquiry.toBuilder().setAnswer(true)));
+            }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            logOnce(from, e);
+        }
+    }
+
+    private synchronized void note(PeerId from, Inquiry inquiry, Report report) {
+        if (report.hasGroup() && firstWithGroup.isEmpty()) {
+            firstWithGroup = Optional.of(from);
+        }
+        if (inquiry.getAnswer() && inquiry.getAsker() == asker && asked.contains(from)) {
+            answers.merge(
+                    from,
+                    new Answer(report, inquiry.getAskedAtNanos()),
+                    (known, arrived) -> arrived.askedAtNanos() - known.askedAtNanos() > 0 ? arrived : known);
+        }
+    }
+
+    private synchronized void logOnce(PeerId from, Exception reason) {
+        if (!isInvalidLogged) {
+            isInvalidLogged = true;
+            LOG.warn("{}: dropped an invalid frame from {}: {}", channel, from, ForeignText.reason(reason));
+        }
+    }
+
+    /** Returns the last answer of each peer that was asked at this time or later. */
+    synchronized SortedMap<PeerId, Answer> answersSince(long nanos) {
+        SortedMap<PeerId, Answer> recent = new TreeMap<>(answers);
+        recent.values().removeIf(answer -> answer.askedAtNanos() - nanos < 0);
+        return recent;
+    }
+
+    /** Returns the first peer since the start that has shown that a group exists. */
+    synchronized Optional<PeerId> firstWithGroup() {
+        return firstWithGroup;
+    }
+
+    void close() {
+        transport.unsubscribe(channel);
+    }
+}

@@ -1,0 +1,41 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import io.consenso.PeerId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Says which members a group should have. It must name the intended members, not those that happen to run: the {@link
+ * Autopilot} removes each member that is missing here.
+ */
+@FunctionalInterface
+public interface WantedMembers {
+    /**
+     * Returns the id and the address of each wanted member. Called about twice per second, by one thread at a time. It may
+     * block. While it throws or returns no member, the autopilot changes nothing.
+     */
+    Map<PeerId, String> read() throws IOException;
+
+    /**
+     * Returns the members in a text such as {@code a=one:7000, b=two:7000}.
+     *
+     * @throws IllegalArgumentException if the text is no such list
+     */
+    static WantedMembers of(String list) {
+        Map<PeerId, String> members = MembersText.parse(list);
+        return () -> members;
+    }
+
+    /**
+     * Returns the members in a file, which may change. It has an {@code id=host:port} on each line, or several with commas
+     * between them. A {@code #} begins a comment. Replace the file by renaming another one.
+     */
+    static WantedMembers file(Path path) {
+        Objects.requireNonNull(path);
+        return () -> MembersText.read(path);
+    }
+}

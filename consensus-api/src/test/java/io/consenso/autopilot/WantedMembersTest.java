@@ -1,0 +1,62 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.autopilot;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.PeerId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WantedMembersTest {
+    private static final Map<PeerId, String> BOTH = Map.of(PeerId.of("a"), "one:7000", PeerId.of("b"), "[::1]:7001");
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a=one:7000,b=[::1]:7001",
+                "a=one:7000\nb=[::1]:7001\n",
+                "\uFEFF# the members\r\n\r\n  b = [::1]:7001 , # new\r\n\ta=one:7000,\r\n",
+                "a=one:7000\rb=[::1]:7001"
+            })
+    void readsAFileAsPeopleSaveIt(String text) throws IOException {
+        for (byte[] bytes :
+                List.of(text.getBytes(UTF_8), text.getBytes(UTF_16), ("\uFEFF" + text).getBytes(UTF_16LE))) {
+            assertThat(WantedMembers.file(Files.write(directory.resolve("members"), bytes))
+                            .read())
+                    .isEqualTo(BOTH);
+        }
+        assertThat(WantedMembers.of(text).read()).isEqualTo(BOTH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "# none\n", "a=one", "one:7000", "a=one:7000 b=two:7000", "a=one:1\na=two:1"})
+    void namesTheFileOfAnInvalidList(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("members"), text);
+        assertThatThrownBy(WantedMembers.file(file)::read)
+                .isInstanceOf(IOException.class)
+                .hasMessageStartingWith(file + ": ");
+    }
+
+    @Test
+    void refusesWhatIsNoSmallFile() throws IOException {
+        assertThatThrownBy(WantedMembers.file(directory)::read).hasMessageEndingWith("is not a file");
+        assertThatThrownBy(WantedMembers.file(directory.resolve("none"))::read).hasMessageEndingWith("does not exist");
+        Path large = Files.write(directory.resolve("large"), new byte[1 << 17]);
+        assertThatThrownBy(WantedMembers.file(large)::read).hasMessageContaining("has more than");
+    }
+}

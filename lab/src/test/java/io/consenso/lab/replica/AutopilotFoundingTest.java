@@ -1,0 +1,230 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.simulation.SimulatedNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests when the autopilot founds a group, and when it must not. */
+class AutopilotFoundingTest extends PilotedTest {
+    @Test
+    void emptyProcessesFoundAGroupAndStoreTheirAddresses() {
+        formed(3, 1, 2, 3);
+        assertThat(voterSets).containsExactly(ids(1, 2, 3));
+        assertThat(cluster.status(n(1)).membership().member(n(2)).address()).isEqualTo("n2");
+        assertAllAgree();
+    }
+
+    @Test
+    void oneProcessFoundsAlone() {
+        formed(1, 1);
+        assertThat(texts(n(1))).containsExactly("first");
+    }
+
+    @Test
+    void silenceFoundsNoGroup() {
+        piloted(3, 1, 1, 2, 3);
+        boot(1, 2);
+        simulation.run(LONG);
+        assertThat(phase(1)).isEqualTo(Phase.EMPTY);
+        assertThat(replica(n(1)).health().problem().orElseThrow()).contains("waits for an answer from [n3]");
+        boot(3);
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
+    void differentListsFoundNoGroup() {
+        piloted(3, 1, 1, 2, 3);
+        lists.put(n(3), ids(2, 3));
+        boot(1, 2, 3);
+        simulation.run(LONG);
+        assertThat(List.of(phase(1), phase(2), phase(3))).containsOnly(Phase.EMPTY);
+        assertThat(advice(1)).contains("n1 wants [n1, n2, n3], n3 wants [n2, n3]");
+    }
+
+    @Test
+    void withoutPermissionNoGroupIsFounded() {
+        pilotOptions = pilotOptions.withMayFound(false);
+        piloted(1, 1, 1);
+        boot(1);
+        simulation.run(LONG);
+        assertThat(phase(1)).isEqualTo(Phase.EMPTY);
+        assertThat(advice(1)).contains("may not found one");
+    }
+
+    @Test
+    void anEmptyProcessThatWantsOnlyItselfHearsOfTheGroupInTime() {
+        formed(3, 1, 2, 3);
+        lists.put(n(1), ids(1));
+        wipe(1);
+        simulation.run(LONG);
+        assertThat(phase(1)).isEqualTo(Phase.EMPTY);
+    }
+
+    @Test
+    void disksThatAreLostOneAfterAnotherLeadToNoEmptyGroup() {
+        formed(3, 1, 2, 3);
+        wipe(1, 2);
+        run(5_000);
+        wipe(3);
+        simulation.run(LONG);
+        assertThat(List.of(phase(1), phase(2), phase(3))).containsOnly(Phase.EMPTY);
+        assertThat(advice(1)).contains("a group exists or has existed");
+        assertThat(advice(3)).contains("n1 has met a group");
+    }
+
+    @Test
+    void aFounderKeepsItsFoundersAcrossARestart() {
+        piloted(5, 1, 1, 2, 3);
+        // The others get the confirmations of n3, but it gets none.
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        to.equals(n(3)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
+                                ? Verdict.DROP
+                                : Verdict.DELIVER);
+        boot(1, 2, 3);
+        propose(leader(), "first");
+        assertThat(phase(3)).isEqualTo(Phase.FOUNDING);
+
+        cluster.crash(n(3));
+        simulation.network().unfilter();
+        simulation.network().partition(ids(1, 2));
+        ids(3, 4, 5).forEach(peer -> lists.put(peer, ids(3, 4, 5)));
+        boot(3, 4, 5);
+        simulation.run(LONG);
+        assertThat(List.of(phase(3), phase(4), phase(5))).containsExactly(Phase.FOUNDING, Phase.EMPTY, Phase.EMPTY);
+
+        want(1, 2, 3);
+        simulation.network().heal();
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
+    void aFoundingThatHasBegunCompletesAlthoughTheListChanges() {
+        piloted(4, 1, 1, 2, 3);
+        boot(1, 2, 3, 4);
+        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
+        want(1, 2, 4);
+        awaitVoters(1, 2, 4);
+        assertThat(voterSets.get(0)).isEqualTo(ids(1, 2, 3));
+    }
+
+    @Test
+    void aGroupWithFixedVotersCanSwitchToTheAutopilot() {
+        propose(start(3), "first");
+        usePilots();
+        want(1, 2, 3);
+        for (PeerId peer : cluster.peers()) {
+            cluster.crash(peer);
+            cluster.restart(peer);
+            run(3_000);
+        }
+        wipe(2);
+        awaitVoters(1, 2, 3);
+        assertThat(texts(n(2))).containsExactly("first");
+    }
+
+    @Test
+    void aWitnessIsFoundedAndReplacedAsOne() {
+        piloted(3, 1, 1, 2, 3);
+        cluster.witnesses(n(3));
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        propose(n(1), "first");
+        for (int lost : new int[] {3, 2}) {
+            wipe(lost);
+            awaitVoters(1, 2, 3);
+        }
+        assertThat(cluster.status(n(1)).membership().witnesses()).isEqualTo(ids(3));
+        assertThat(texts(n(2))).containsExactly("first");
+    }
+
+    @Test
+    void aBackupBecomesAGroupOnlyIfAllOthersAreEmpty() {
+        options.servesClients(true);
+        formed(3, 1, 2, 3);
+        Set<PeerId> restoring = restoreFrom(backup());
+        propose(leader(), "second");
+
+        restoring.add(n(1));
+        wipe(1);
+        simulation.run(LONG);
+        assertThat(phase(1)).isEqualTo(Phase.RESTORED);
+        assertThat(advice(1)).contains("has a restored backup, but");
+        assertThat(advice(2)).contains("n1 has the data of another group");
+
+        cluster.peers().forEach(cluster::crash);
+        wipe(2, 3);
+        boot(1);
+        awaitVoters(1, 2, 3);
+        assertThat(texts(n(3))).containsExactly("first");
+    }
+
+    @Test
+    void twoBackupsFormNoGroup() {
+        options.servesClients(true);
+        formed(3, 1, 2, 3);
+        restoreFrom(backup()).addAll(ids(1, 2));
+        wipe(1, 2, 3);
+        simulation.run(LONG);
+        assertThat(List.of(phase(1), phase(2), phase(3))).containsExactly(Phase.RESTORED, Phase.RESTORED, Phase.EMPTY);
+    }
+
+    private byte[] backup() {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        SimulatedNode operator = simulation.node(PeerId.of("operator"));
+        cluster.await(
+                operator.call(() -> Client.open(operator.transport(), GROUP, ClientOptions.defaults(), operator.host())
+                        .admin()
+                        .backup(file)),
+                SOON);
+        return file.toByteArray();
+    }
+
+    /** Returns the nodes that restore the backup at their next start. */
+    private Set<PeerId> restoreFrom(byte[] backup) {
+        Set<PeerId> restoring = new HashSet<>();
+        cluster.storage((node, storage) -> {
+            try {
+                if (restoring.remove(node.peer())) {
+                    Backup.restore(new ByteArrayInputStream(backup), storage, GROUP, node.peer());
+                }
+                return storage;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return restoring;
+    }
+
+    @Test
+    void foundRefusesWhatCannotWork() {
+        piloted(3, 1, 1, 2, 3);
+        boot(1);
+        assertThatThrownBy(() -> replica(n(1)).found(Membership.of(ids(2, 3))))
+                .hasMessageContaining("must contain n1 as a voter with data");
+        assertThatThrownBy(() -> replica(n(1)).found(Membership.of(ids(1)).withVoter(n(2), "n2")))
+                .hasMessageContaining("Membership.of");
+        PeerId fixed = start(1);
+        assertThatThrownBy(() -> replica(fixed).found(Membership.of(ids(1)))).isInstanceOf(IllegalStateException.class);
+    }
+}
