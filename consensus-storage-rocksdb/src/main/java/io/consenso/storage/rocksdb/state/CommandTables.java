@@ -49,7 +49,7 @@ final class CommandTables implements Tables {
                 return database.read(null, family, keys, rowsMax, target);
             }
         };
-        return Scan.of(stored, batch.rows(family), range.keys()).map(range.table()::decode);
+        return Scan.of(stored, batch.prepareScan(family), range.keys()).map(range.table()::decode);
     }
 
     @Override

@@ -2,17 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that are not in RocksDB yet, sorted by key, with one save point.
+ * The writes that are not in RocksDB yet, with one save point. Those after it are sorted by key, and those before it are
+ * {@link BufferedRows}. These wait until there are enough, or until a scan, a view or a capture needs them.
  *
  * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands would
  * take quadratic time. Its iterators also must not be used across a write.
@@ -21,17 +21,13 @@ final class IndexedBatch {
     /** What a write takes in the heap besides its key and its value. */
     static final int WRITE_OVERHEAD_BYTES = 128;
 
-    private static final long FULL_BYTES = 4 << 20;
     private static final byte[] DELETION = new byte[0];
 
     private final StateDatabase database;
-    private final Map<String, NavigableMap<byte[], byte[]>> families = new HashMap<>();
-    private final Deque<Undo> undos = new ArrayDeque<>();
-    private long bytes;
+    private final Map<String, BufferedRows> saved = new HashMap<>();
+    private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
     private long savedBytes;
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Undo(NavigableMap<byte[], byte[]> rows, byte[] key, byte @Nullable [] previous) {}
+    private long unsavedBytes;
 
     IndexedBatch(StateDatabase database) {
         this.database = database;
@@ -41,24 +37,33 @@ final class IndexedBatch {
         return value == DELETION;
     }
 
-    /** Returns the writes to a column family, including later ones. See {@link #isDeletion}. */
-    NavigableMap<byte[], byte[]> rows(String family) {
-        return families.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
+    /**
+     * Passes the saved writes of a column family to RocksDB. Returns the others, including later ones. See {@link
+     * #isDeletion}.
+     */
+    NavigableMap<byte[], byte[]> prepareScan(String family) {
+        write(family);
+        return unsaved(family);
+    }
+
+    private NavigableMap<byte[], byte[]> unsaved(String family) {
+        return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
     byte @Nullable [] get(String family, byte[] key) {
-        byte[] value = rows(family).get(key);
-        if (value == null) {
-            return database.get(null, family, key);
+        byte[] value = unsaved(family).get(key);
+        if (value != null) {
+            return isDeletion(value) ? null : value;
         }
-        return isDeletion(value) ? null : value;
+        BufferedRows buffered = saved.get(family);
+        Row row = buffered == null ? null : buffered.find(key);
+        return row == null ? database.get(null, family, key) : row.value;
     }
 
     /** Adds a write. Without a value, it deletes the key. */
     void put(String family, byte[] key, byte @Nullable [] value) {
-        NavigableMap<byte[], byte[]> rows = rows(family);
-        undos.push(new Undo(rows, key, rows.put(key, value == null ? DELETION : value)));
-        bytes += size(key, value);
+        unsaved(family).put(key, value == null ? DELETION : value);
+        unsavedBytes += size(key, value);
     }
 
     static long size(byte[] key, byte @Nullable [] value) {
@@ -66,38 +71,43 @@ final class IndexedBatch {
     }
 
     long unsavedBytes() {
-        return bytes - savedBytes;
+        return unsavedBytes;
     }
 
-    /** Sets the save point. Writes a large batch at once, which no view can notice: views are taken between entries. */
+    /** Sets the save point. Writes a full buffer at once, which no view can notice: views are taken between entries. */
     void save() {
-        undos.clear();
-        savedBytes = bytes;
-        if (bytes >= FULL_BYTES) {
+        unsaved.forEach((family, rows) -> rows.forEach((key, value) -> save(family, key, value)));
+        rollBack();
+        if (savedBytes >= database.bufferBytes()) {
             write();
         }
     }
 
-    /** Undoes the writes after the save point. */
-    void rollBack() {
-        for (Undo undo = undos.poll(); undo != null; undo = undos.poll()) {
-            if (undo.previous() == null) {
-                undo.rows().remove(undo.key());
-            } else {
-                undo.rows().put(undo.key(), undo.previous());
-            }
-        }
-        bytes = savedBytes;
+    private void save(String family, byte[] key, byte[] value) {
+        var row = new Row(key, isDeletion(value) ? null : value);
+        saved.computeIfAbsent(family, name -> new BufferedRows()).add(row);
+        savedBytes += row.heapBytes();
     }
 
-    /** Passes the saved writes to RocksDB, as one batch. */
+    /** Undoes the writes after the save point. */
+    void rollBack() {
+        if (unsavedBytes > 0) {
+            unsaved.values().forEach(Map::clear);
+            unsavedBytes = 0;
+        }
+    }
+
+    /** Passes the saved writes to RocksDB. */
     void write() {
         database.requireIntact();
-        if (bytes > 0) {
-            database.write(families, bytes);
-            families.values().forEach(Map::clear);
-            bytes = 0;
-            savedBytes = 0;
+        List.copyOf(saved.keySet()).forEach(this::write);
+    }
+
+    private void write(String family) {
+        BufferedRows buffered = saved.remove(family);
+        if (buffered != null) {
+            savedBytes -= buffered.heapBytes();
+            database.write(family, buffered.sorted());
         }
     }
 }

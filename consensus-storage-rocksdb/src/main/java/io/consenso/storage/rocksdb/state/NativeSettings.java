@@ -5,6 +5,9 @@ package io.consenso.storage.rocksdb.state;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -25,6 +28,7 @@ final class NativeSettings implements AutoCloseable {
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
     private final RocksStateMachine<?, ?, ?, ?> machine;
     private final long memtableBytes;
+    private final long bufferBytes;
     private final BlockBasedTableConfig blocks;
 
     NativeSettings(RocksStateMachine<?, ?, ?, ?> machine) {
@@ -35,6 +39,7 @@ final class NativeSettings implements AutoCloseable {
         this.machine = machine;
         // A capture flushes the memtables while commands wait, so they stay small.
         memtableBytes = Math.min(memoryBytes / 4, 32 * MIB);
+        bufferBytes = Math.min(memoryBytes / 32, 4 * MIB);
         // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
         blocks = new BlockBasedTableConfig()
                 .setBlockCache(keep(new LRUCache(memoryBytes - memtableBytes)))
@@ -47,6 +52,10 @@ final class NativeSettings implements AutoCloseable {
                 .setBlockSize(8 << 10)
                 // Peers with another supported version of RocksDB must be able to read these files.
                 .setFormatVersion(5);
+    }
+
+    long bufferBytes() {
+        return bufferBytes;
     }
 
     <T extends AbstractNativeReference> T keep(T object) {
@@ -78,19 +87,36 @@ final class NativeSettings implements AutoCloseable {
 
     /** Returns a column family. The application tunes only those that it names. */
     ColumnFamilyDescriptor family(String name, @Nullable Table<?, ?> table) {
-        ColumnFamilyOptions options = keep(new ColumnFamilyOptions())
+        ColumnFamilyOptions options = keep(withInsertHints())
                 .setWriteBufferSize(memtableBytes / 2)
                 .setMaxWriteBufferNumber(3)
                 .setLevelCompactionDynamicLevelBytes(true)
-                .setMaxBytesForLevelBase(64 * MIB)
+                // The files of level 0 are small, and each compaction of them rewrites the whole level below.
+                .setMaxBytesForLevelBase(256 * MIB)
+                .setLevel0FileNumCompactionTrigger(8)
+                // A compaction needs space for about eleven files, until the next snapshot.
+                .setTargetFileSizeBase(32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks);
         if (table != null) {
             machine.tuneTable(table, options);
         }
+        if (options.compressionPerLevel().isEmpty()) {
+            // Level 0 is soon rewritten, and a capture waits for its files. The last element counts for all other
+            // levels.
+            options.setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION, options.compressionType()));
+        }
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
         return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    /** Rows arrive sorted, so the memtable should search from the previous one. This option has no setter. */
+    private static ColumnFamilyOptions withInsertHints() {
+        var hints = new Properties();
+        hints.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:0");
+        return Objects.requireNonNullElseGet(
+                ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints), ColumnFamilyOptions::new);
     }
 
     @Override

@@ -28,9 +28,10 @@ import org.rocksdb.DBOptions;
  * A state machine whose state is in RocksDB. A subclass names its {@linkplain Table tables}, and implements {@link
  * #apply(Object, Tables, CommandContext)} and {@link #answer(Object, TableView)}. It keeps no state in fields.
  *
- * <p>The commands of a log entry share one write batch. A command that throws leaves no change. There is no write-ahead
- * log, because the replica rebuilds the database from a snapshot and its own log. Snapshots are hard links. Queries run in
- * parallel on snapshots of RocksDB. All writes of commands enter the digest that the replicas compare.
+ * <p>Consecutive commands share one write batch, also across log entries, until it is full or a view or a scan needs it. A
+ * command that throws leaves no change. There is no write-ahead log, because the replica rebuilds the database from a
+ * snapshot and its own log. Snapshots are hard links. Queries run in parallel on snapshots of RocksDB. All writes of
+ * commands enter the digest that the replicas compare.
  *
  * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
  *
@@ -92,7 +93,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     /**
      * Returns the native memory for the cache and the memtables; at least 1 MiB, by default 128 MiB. Memtables that wait for
-     * their flush can exceed it by half.
+     * their flush can exceed it by half. The write batch takes a 32nd of this size in the heap, but at most 4 MiB.
      */
     protected long memoryBytes() {
         return 128 << 20;
@@ -217,7 +218,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     public final void entryApplied() {
-        batch().write();
+        database().requireIntact();
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a range in portions, and merges them with writes that are not in RocksDB yet. It holds no native
- * iterator between two portions, so nobody has to close it.
+ * iterator between two portions, so it need not be closed.
  */
 final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
     private static final int FIRST_ROWS = 8;

@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,7 +52,6 @@ final class StateDatabase {
     private final NativeSettings options;
     private final ReadOptions latest;
     private final WriteOptions writes;
-    private final WriteBatch batch;
     private final Map<String, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
     private final Map<ReadOptions, Snapshot> snapshots = new ConcurrentHashMap<>();
     private final RocksDB db;
@@ -72,7 +70,6 @@ final class StateDatabase {
         named = tables.keySet();
         latest = options.keep(new ReadOptions());
         writes = options.keep(new WriteOptions()).setDisableWAL(true);
-        batch = options.keep(new WriteBatch());
         boolean isNew = isEmpty(directory);
         Set<String> all = new TreeSet<>(named);
         all.add(OWN_FAMILY);
@@ -174,24 +171,27 @@ final class StateDatabase {
         return false;
     }
 
-    /** Writes the rows of each column family, and creates it if it is missing. */
-    void write(Map<String, NavigableMap<byte[], byte[]>> changes, long bytes) {
+    /** Returns how many bytes of writes may wait in the heap. */
+    long bufferBytes() {
+        return options.bufferBytes();
+    }
+
+    /** Writes rows to a column family, and creates it if it is missing. */
+    void write(String family, List<Row> rows) {
         call(() -> {
-            batch.clear();
-            for (Map.Entry<String, NavigableMap<byte[], byte[]>> family : changes.entrySet()) {
-                ColumnFamilyHandle handle = create(family.getKey());
-                for (Map.Entry<byte[], byte[]> row : family.getValue().entrySet()) {
-                    if (IndexedBatch.isDeletion(row.getValue())) {
-                        batch.delete(handle, row.getKey());
-                    } else {
-                        batch.put(handle, row.getKey(), row.getValue());
-                    }
+            int id = create(family).getID();
+            for (int from = 0, until = 0; from < rows.size(); from = until) {
+                long bytes = 0;
+                while (until < rows.size() && bytes < PORTION_BYTES) {
+                    bytes += rows.get(until++).heapBytes();
                 }
-            }
-            db.write(writes, batch);
-            uncheckedBytes += bytes;
-            if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
-                checkBackground();
+                try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
+                    db.write(writes, batch);
+                }
+                uncheckedBytes += bytes;
+                if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
+                    checkBackground();
+                }
             }
             return true;
         });

@@ -85,7 +85,7 @@ public final class Table<K, V> {
         return Map.entry(keys.decode(Bytes.wrap(row.getKey())), values.decode(Bytes.wrap(row.getValue())));
     }
 
-    /** Returns what stands for this table in the digest of a write. */
+    /** Returns the value that identifies this table in the digest of a write. */
     Bytes mark(boolean isDelete) {
         return isDelete ? deleteMark : putMark;
     }

@@ -62,7 +62,7 @@ class RocksStateMachineTest {
     void aRejectedCommandLeavesNoChange() throws IOException {
         ScriptedMachine machine = open("live");
         machine.run(tables -> tables.put(A, "stored", "1"));
-        machine.entryApplied();
+        machine.view(1).release();
         machine.run(tables -> tables.put(A, "pending", "2"));
         Consumer<Tables> changes = tables -> {
             tables.delete(A, "stored");
@@ -109,6 +109,44 @@ class RocksStateMachineTest {
                 TableView view = machine.view(i);
                 compare(view, model, random);
                 view.release();
+            }
+        }
+    }
+
+    /** The keys have a common start, and differ only after up to twelve further bytes. */
+    @Test
+    void theLastOfManyBufferedWritesCounts() throws IOException {
+        ScriptedMachine machine = open("live", new ScriptedMachine(A, B) {
+            @Override
+            protected long memoryBytes() {
+                return 16 << 20;
+            }
+        });
+        var random = new SplittableRandom(2);
+        var model = new TreeMap<String, Bytes>();
+        for (int i = 0; i < 10_000; i++) {
+            Bytes middle = Bytes.wrap(new byte[3 * random.nextInt(4)]);
+            Bytes key = Bytes.concat(List.of(Bytes.ofUtf8("start"), middle, key(random)));
+            Bytes value = i % 1000 == 0 ? Bytes.wrap(new byte[20_000]) : Bytes.ofLong(i);
+            String count = String.valueOf(i);
+            machine.run(tables -> {
+                if (random.nextInt(10) == 0) {
+                    assertThat(tables.get(B, key)).isEqualTo(Optional.ofNullable(model.get(hex(key))));
+                }
+                tables.put(A, "count", count);
+                if (random.nextInt(3) == 0) {
+                    tables.delete(B, key);
+                    model.remove(hex(key));
+                } else {
+                    tables.put(B, key, value);
+                    model.put(hex(key), value);
+                }
+            });
+            if (i % 2500 == 2499) {
+                machine.run(tables -> assertThat(
+                                tables.scan(B.all()).map(row -> Map.entry(hex(row.getKey()), row.getValue())))
+                        .containsExactlyElementsOf(model.entrySet()));
+                assertThat(machine.rows()).isEqualTo("count=" + i);
             }
         }
     }

@@ -1,0 +1,43 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A write that is not in RocksDB yet. Its key alone determines equality and order. */
+final class Row implements Comparable<Row> {
+    final byte[] key;
+
+    /** Null if the row deletes the key. */
+    final byte @Nullable [] value;
+
+    Row(byte[] key, byte @Nullable [] value) {
+        this.key = key;
+        this.value = value;
+    }
+
+    long heapBytes() {
+        return IndexedBatch.size(key, value);
+    }
+
+    @Override
+    public int compareTo(Row other) {
+        return Arrays.compareUnsigned(key, other.key);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Row row && Arrays.equals(key, row.key);
+    }
+
+    /** The factor is larger than a byte. With that of {@link Arrays#hashCode}, many numbers would collide. */
+    @Override
+    public int hashCode() {
+        int hash = 0;
+        for (byte part : key) {
+            hash = hash * 16_777_619 + part;
+        }
+        return hash;
+    }
+}
