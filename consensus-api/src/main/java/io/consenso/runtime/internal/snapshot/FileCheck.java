@@ -31,6 +31,7 @@ public final class FileCheck {
     private static final int PAUSE_PER_READ = 99;
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(10).toNanos();
     private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long LARGE_LOOK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LOOK_NANOS_MAX = Duration.ofMinutes(10).toNanos();
     private static final long UNUSED_BYTES_MIN = 16 << 20;
 
@@ -41,6 +42,9 @@ public final class FileCheck {
     private final long intervalNanos;
     private Future<?> replacing = CompletableFuture.completedFuture(null);
     private long lookNanos = LOOK_NANOS;
+
+    /** The files that kept unused space at the last look. */
+    private List<ListedFile> wasteful = List.of();
 
     /** The files of this pass that are still to be read. */
     private final ArrayDeque<ListedFile> unread = new ArrayDeque<>();
@@ -69,16 +73,26 @@ public final class FileCheck {
         lane.after(nanos, () -> Optional.ofNullable(self.get()).ifPresent(task));
     }
 
-    /** Looks less often while new snapshots do not help, for example because they fail. */
+    /** Looks less often while the snapshot stays the same although it wastes space, for example because new ones fail. */
     private void look() {
+        long start = host.nanoTime();
+        List<ListedFile> files = listed();
         boolean isDamaged = store.damage().cause().isPresent();
-        boolean isWasteful = !isDamaged && keepsUnusedSpace();
+        boolean isLarge =
+                !isDamaged && files.stream().mapToLong(ListedFile::length).sum() >= UNUSED_BYTES_MIN;
+        boolean isWasteful = isLarge && keepsUnusedSpace(files);
+        if (isWasteful && files.equals(wasteful)) {
+            lookNanos = replacing.isDone() ? 2 * lookNanos : lookNanos;
+        } else {
+            lookNanos = isLarge ? Math.max(LARGE_LOOK_NANOS, PAUSE_PER_READ * (host.nanoTime() - start)) : LOOK_NANOS;
+        }
+        lookNanos = Math.min(LOOK_NANOS_MAX, lookNanos);
+        wasteful = isWasteful ? files : List.of();
         if (isDamaged) {
             repair();
         } else if (isWasteful) {
             replace();
         }
-        lookNanos = isWasteful ? Math.min(LOOK_NANOS_MAX, 2 * lookNanos) : LOOK_NANOS;
         after(lookNanos, FileCheck::look);
     }
 
@@ -97,21 +111,21 @@ public final class FileCheck {
         }
     }
 
-    /** Returns whether the state has deleted a quarter of the bytes that it shared with the snapshot. */
-    private boolean keepsUnusedSpace() {
+    /** Returns whether the state has deleted a sixteenth of the bytes that it shared with the snapshot. */
+    private boolean keepsUnusedSpace(List<ListedFile> files) {
         LiveLinks live = store.damage().live().orElse(null);
-        if (live == null || listed().stream().mapToLong(ListedFile::length).sum() < UNUSED_BYTES_MIN) {
+        if (live == null) {
             return false;
         }
         long shared = 0;
         long unused = 0;
-        for (ListedFile file : listed()) {
+        for (ListedFile file : files) {
             if (live.contains(file)) {
                 shared += file.length();
                 unused += Files.notExists(live.directory().resolve(file.name())) ? file.length() : 0;
             }
         }
-        return unused >= Math.max(UNUSED_BYTES_MIN, shared / 4);
+        return unused >= Math.max(UNUSED_BYTES_MIN, shared / 16);
     }
 
     private List<ListedFile> listed() {
