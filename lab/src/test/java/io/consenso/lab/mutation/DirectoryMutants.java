@@ -32,6 +32,13 @@ final class DirectoryMutants {
                         "StateFiles.retain(files.storedFiles(), list.keys()); files.disk().sync(files.storedFiles());",
                         "DirectoryPowerLossTest#aCaptureSurvivesAPowerFailureAtEachStep"),
                 mutant(
+                        "files-of-failed-commit-deleted",
+                        "A start keeps the files of a head whose commit has failed.",
+                        "DirectoryStore",
+                        "isCertain |= Files.notExists(files.uncertainMark());",
+                        "isCertain = true;",
+                        "DirectoryCommitTest#aStartOfTheReplicaKeepsTheFilesOfAHeadThatMayAppear"),
+                mutant(
                         "fetched-file-not-synced",
                         "A fetched file is synced before it gets its name.",
                         "DirectoryFetch",
