@@ -15,7 +15,7 @@ import java.nio.file.Path;
  * <p><b>Disk errors.</b> If a command or a query throws an {@link IOException}, or an exception that has one among its
  * causes, this replica halts. Throw {@link ConsensusException.Rejected} for bad input, or all replicas would halt.
  *
- * <p>The methods are called one at a time, like the other methods of the state.
+ * <p>The methods are called one at a time, like the other methods of the state, unless they say otherwise.
  */
 public interface DiskState {
     /**
@@ -38,6 +38,18 @@ public interface DiskState {
      */
     default boolean isImmutable(String name) {
         return false;
+    }
+
+    /**
+     * Returns whether a captured file matches the checksums in its own format. The replica asks once for each new file of a
+     * snapshot, so that it passes no damage on to peers and backups. If a file is damaged, the replica discards the
+     * snapshot and replaces the state. Runs on another thread, beside commands, and perhaps after {@link #close}.
+     *
+     * @param name as for {@link #isImmutable}
+     * @throws IOException if the file cannot be read; only the snapshot then fails
+     */
+    default boolean isIntact(String name, Path file) throws IOException {
+        return true;
     }
 
     /** Called after the commands of each log entry, before any query or capture. Writes what they have buffered. */

@@ -208,6 +208,11 @@ final class MachineResources {
         }
 
         @Override
+        public boolean isIntact(String name, Path file) throws IOException {
+            return files.isIntact(name, file);
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             requireOpen();
             files.entryApplied();

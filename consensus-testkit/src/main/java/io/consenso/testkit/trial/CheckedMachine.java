@@ -272,6 +272,11 @@ final class CheckedMachine<S extends ReplicatedState> {
         }
 
         @Override
+        public boolean isIntact(String name, Path file) throws IOException {
+            return name.equals(HEADER) || files.isIntact(name, file);
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             disk.entryApplied(files);
         }

@@ -138,6 +138,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
         }
 
         @Override
+        public boolean isIntact(String name, Path file) throws IOException {
+            return surroundings.call(() -> files.isIntact(name, file));
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             surroundings.run(files::entryApplied);
         }

@@ -263,6 +263,11 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     @Override
+    public final boolean isIntact(String name, Path file) throws IOException {
+        return OwnChecksums.match(name, file);
+    }
+
+    @Override
     public final Snapshot snapshot() {
         SnapshotView view = takeView(lastIndex);
         return new Snapshot() {
