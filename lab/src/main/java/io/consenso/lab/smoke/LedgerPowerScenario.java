@@ -19,10 +19,18 @@ import java.util.concurrent.TimeUnit;
  */
 final class LedgerPowerScenario implements Smoke.Scenario {
     private static final String FOLLOWER = "c";
+    private static final String FETCHING = "fetching the snapshot";
+    private static final String INSTALLED = "snapshot installed";
     private static final int POWER_FAILED = 99;
 
     /** Both procedures have more steps than this. */
     private static final int STEPS_MIN = 20;
+
+    /** After this time, a peer no longer keeps its log for a fetch. */
+    private static final Duration LOG_KEPT = Duration.ofMillis(10_500);
+
+    /** After this time, the peers have closed their connections to a stopped process. */
+    private static final Duration IDLE_CLOSED = Duration.ofMillis(2_500);
 
     private final boolean isEachStep;
 
@@ -81,7 +89,20 @@ final class LedgerPowerScenario implements Smoke.Scenario {
      * The disk of the follower counts steps while the file {@code armed} exists. Each procedure begins with a new start of the
      * follower, and so checks what the one before has left.
      */
-    private record Steps(LedgerNodes nodes, LedgerAudit audit, Path armed) {
+    private static final class Steps {
+        private final LedgerNodes nodes;
+        private final LedgerAudit audit;
+        private final Path armed;
+
+        /** When the follower was stopped for the last installation. The peer that leads next has served nothing since. */
+        private long stoppedAtNanos = System.nanoTime();
+
+        Steps(LedgerNodes nodes, LedgerAudit audit, Path armed) {
+            this.nodes = nodes;
+            this.audit = audit;
+            this.armed = armed;
+        }
+
         boolean failsInCapture(int step) throws Exception {
             restart(step);
             Files.createFile(armed);
@@ -91,19 +112,37 @@ final class LedgerPowerScenario implements Smoke.Scenario {
 
         boolean failsInInstallation(int step) throws Exception {
             restart(step);
+            long fetches = nodes.timesLogged(FOLLOWER, FETCHING);
+            // A peer keeps its log for some time after it has served a snapshot. So the two take turns to lead.
+            boolean hasFailed = failsInCatchingUp(stoppedAtNanos);
+            if (nodes.timesLogged(FOLLOWER, FETCHING) > fetches) {
+                return hasFailed;
+            }
+            // The follower may have got the log from the other peer.
+            restart(step);
+            long installed = nodes.timesLogged(FOLLOWER, INSTALLED);
+            hasFailed = failsInCatchingUp(System.nanoTime());
+            Smoke.require(hasFailed || nodes.timesLogged(FOLLOWER, INSTALLED) > installed, "no snapshot was installed");
+            return hasFailed;
+        }
+
+        /** Leaves the follower behind, until the peers have dropped the log for what they served before this time. */
+        private boolean failsInCatchingUp(long servedAtNanos) throws Exception {
+            String next = nodes.leader().equals("a") ? "b" : "a";
             nodes.process(FOLLOWER).signal("-STOP");
-            // The others must close their idle connections, and stop keeping the log for the fetch of the last step.
-            Thread.sleep(10_500);
+            stoppedAtNanos = System.nanoTime();
+            long keptNanos = servedAtNanos + LOG_KEPT.toNanos() - stoppedAtNanos;
+            nodes.admin.transferLeadership(PeerId.of(next)).get();
+            TimeUnit.NANOSECONDS.sleep(Math.max(keptNanos, IDLE_CLOSED.toNanos()));
             transfer(2 * LedgerNodes.TRAILING_ENTRIES);
             for (String other : nodes.ids()) {
                 if (!other.equals(FOLLOWER)) {
                     nodes.admin.checkpoint(PeerId.of(other)).get();
                 }
             }
-            long installed = nodes.timesLogged(FOLLOWER, "snapshot installed");
             Files.createFile(armed);
             nodes.process(FOLLOWER).signal("-CONT");
-            return failsBefore(() -> nodes.timesLogged(FOLLOWER, "snapshot installed") > installed);
+            return failsBefore(() -> nodes.applied(FOLLOWER) >= nodes.client.index());
         }
 
         void restart(int step) throws Exception {
