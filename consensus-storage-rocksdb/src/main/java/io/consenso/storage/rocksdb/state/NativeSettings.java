@@ -5,7 +5,6 @@ package io.consenso.storage.rocksdb.state;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -93,18 +92,13 @@ final class NativeSettings implements AutoCloseable {
                 .setLevelCompactionDynamicLevelBytes(true)
                 // The files of level 0 are small, and each compaction of them rewrites the whole level below.
                 .setMaxBytesForLevelBase(256 * MIB)
-                .setLevel0FileNumCompactionTrigger(8)
+                .setLevel0FileNumCompactionTrigger(12)
                 // A compaction needs space for about eleven files, until the next snapshot.
                 .setTargetFileSizeBase(32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks);
         if (table != null) {
             machine.tuneTable(table, options);
-        }
-        if (options.compressionPerLevel().isEmpty()) {
-            // Level 0 is soon rewritten, and a capture waits for its files. The last element counts for all other
-            // levels.
-            options.setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION, options.compressionType()));
         }
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
