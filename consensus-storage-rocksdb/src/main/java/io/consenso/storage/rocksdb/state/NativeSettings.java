@@ -95,6 +95,7 @@ final class NativeSettings implements AutoCloseable {
                 .setLevel0FileNumCompactionTrigger(12)
                 // A compaction needs space for about eleven files, until the next snapshot.
                 .setTargetFileSizeBase(32 * MIB)
+                .setMaxCompactionBytes(11 * 32 * MIB)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks);
         if (table != null) {
