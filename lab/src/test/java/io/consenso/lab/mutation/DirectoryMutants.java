@@ -88,6 +88,13 @@ final class DirectoryMutants {
                         "if (keys == null) {",
                         "DirectoryDamageTest#aDamagedStateIsNeverCaptured"),
                 mutant(
+                        "damaged-new-file-stored",
+                        "The state verifies a file before its first snapshot.",
+                        "CapturedDirectory",
+                        "requireIntact(name, path);",
+                        "",
+                        "DirectoryDamageTest#aFileThatIsDamagedBeforeItsFirstCaptureIsNotStored"),
+                mutant(
                         "damaged-own-file-skipped",
                         "A repair verifies the own files that it does not fetch.",
                         "DirectoryFetch",

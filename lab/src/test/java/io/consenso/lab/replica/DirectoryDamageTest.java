@@ -91,6 +91,32 @@ class DirectoryDamageTest extends DirectoryTest {
     }
 
     @Test
+    void aFileThatIsDamagedBeforeItsFirstCaptureIsNotStored() throws IOException {
+        PeerId leader = start(3);
+        append(leader, 5, 10);
+        changeFirstByte(cluster.machine(leader).segments().get(0));
+
+        assertThatThrownBy(() -> checkpoint(leader)).hasStackTraceContaining("segments/1000 of the state is damaged");
+
+        runUntil(() -> damage(leader).isEmpty());
+        assertIntact();
+    }
+
+    @Test
+    void theOnlyMemberRebuildsAFileThatIsDamagedBeforeItsFirstCapture() throws IOException {
+        PeerId only = startWithSnapshots(1, Duration.ZERO);
+        append(only, 4, 10);
+        changeFirstByte(cluster.machine(only).segments().get(2));
+
+        var unused = cluster.checkpoint(only);
+        runUntil(() -> cluster.halted().containsKey(only));
+
+        assertThat(cluster.halted().get(only)).hasMessageContaining("segments/1002");
+        restart(only);
+        assertIntact();
+    }
+
+    @Test
     void theOnlyMemberHaltsIfALinkedFileHasChanged() throws IOException {
         PeerId only = startWithSnapshots(1, Duration.ofSeconds(1));
         changeFirstByte(stored(only, "c0"));

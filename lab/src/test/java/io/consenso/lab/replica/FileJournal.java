@@ -89,6 +89,12 @@ final class FileJournal implements DiskStateMachine {
         return name.startsWith("segments/");
     }
 
+    /** Tests damage a file by writing a question mark. */
+    @Override
+    public boolean isIntact(String name, Path file) throws IOException {
+        return !Files.readString(file).startsWith("?");
+    }
+
     @Override
     public void capture(Path target) throws IOException {
         Files.createDirectories(target.resolve("segments"));

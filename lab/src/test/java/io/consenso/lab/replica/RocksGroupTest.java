@@ -286,6 +286,31 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         assertLines(behind, "a b");
     }
 
+    /** Returns the files of the open database whose names match. */
+    private List<Path> live(PeerId peer, String name) {
+        return RecordingDisk.filesIn(node(peer).disk().stateDirectory(GROUP)).stream()
+                .filter(file -> file.getFileName().toString().matches(name))
+                .toList();
+    }
+
+    @Test
+    void aManifestThatIsDamagedBeforeItsCaptureIsNotStored() throws IOException {
+        PeerId damaged = others(start(3, 1)).get(0);
+        write(damaged, "a");
+        DirectoryTest.changeFirstByte(live(damaged, "MANIFEST-.*").get(0));
+
+        CompletableFuture<?> taken = cluster.checkpoint(damaged);
+        runUntil(taken::isDone);
+        run(5_000);
+        node(damaged).kill();
+        cluster.restart(damaged);
+        run(1);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(taken).isCompletedExceptionally();
+        assertLines(damaged, "a");
+    }
+
     @Test
     void aRepairWaitsForAnOpenView() throws IOException {
         prepare(3, 1);

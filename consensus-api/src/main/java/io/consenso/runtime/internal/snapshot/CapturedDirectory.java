@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class CapturedDirectory implements ReplicatedState.Snapshot {
     private final Path directory;
     private final TreeMap<String, Kind> kinds = new TreeMap<>();
     private FileList list = new FileList(List.of());
+    private @Nullable DiskState source;
 
     CapturedDirectory(DirectoryStore store, LiveLinks live) {
         this.store = store;
@@ -38,6 +40,7 @@ final class CapturedDirectory implements ReplicatedState.Snapshot {
 
     /** Lets the state capture itself. Returns the files that it has linked although they may change; they are copied. */
     List<String> capture(DiskState state) throws IOException {
+        source = state;
         state.capture(directory);
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException("capture() has not created the directory " + directory);
@@ -110,10 +113,20 @@ final class CapturedDirectory implements ReplicatedState.Snapshot {
         }
         FileReading reading = new FileReading(path);
         reading.read(length, OutputStream.nullOutputStream());
+        // After the checksum, so that one of the two finds damage of any time.
+        requireIntact(name, path);
         files.disk().sync(path);
         ListedFile file = new ListedFile(name, kind, files.newId(), length, reading.checksum());
         Files.move(path, files.stored(file), StandardCopyOption.ATOMIC_MOVE);
         return file;
+    }
+
+    private void requireIntact(String name, Path path) throws IOException {
+        if (!Objects.requireNonNull(source).isIntact(name, path)) {
+            String cause = "the file " + name + " of the state is damaged";
+            store.damage().reportInState(live, cause);
+            throw new IOException(cause);
+        }
     }
 
     /** Writes the list, which takes the place of the state after the header. */

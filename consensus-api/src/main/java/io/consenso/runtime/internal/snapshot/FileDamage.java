@@ -91,6 +91,12 @@ final class FileDamage {
         }
     }
 
+    /** Records damage to a file that no snapshot has. A start needs no mark, because it does not use that file. */
+    void reportInState(LiveLinks links, String cause) {
+        links.damaged(cause);
+        listener.run();
+    }
+
     private synchronized boolean record(ListedFile file, DamagedFileException found) {
         Optional<DirectorySnapshot> snapshot =
                 current.get().filter(newest -> newest.list().files().contains(file));
