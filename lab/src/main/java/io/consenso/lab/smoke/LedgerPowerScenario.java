@@ -26,6 +26,9 @@ final class LedgerPowerScenario implements Smoke.Scenario {
     /** Both procedures have more steps than this. */
     private static final int STEPS_MIN = 20;
 
+    /** Each snapshot adds files, and each file adds steps. In one group, the procedure would grow faster than it is tried. */
+    private static final int STEPS_PER_GROUP = 5;
+
     /** After this time, a peer no longer keeps its log for a fetch. */
     private static final Duration LOG_KEPT = Duration.ofMillis(10_500);
 
@@ -50,36 +53,37 @@ final class LedgerPowerScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        try (var nodes = new LedgerNodes(launcher, protocol, data, 1_000_000)) {
-            nodes.startAll();
-            // An order that fired would add the steps of its log entry.
-            try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
-                audit.start(0);
-                var trial = new Steps(nodes, audit, data.resolve("armed").toAbsolutePath());
-                cut("a capture", trial::failsInCapture);
-                cut("an installation", trial::failsInInstallation);
-                trial.restart(0);
-                audit.finish();
-            }
-        }
+        cut("a capture", Steps::failsInCapture, launcher, protocol, data.resolve("capture"));
+        cut("an installation", Steps::failsInInstallation, launcher, protocol, data.resolve("installation"));
     }
 
     private interface Procedure {
         /** Returns false if the procedure ended before this step. */
-        boolean failsAt(int step) throws Exception;
+        boolean failsAt(Steps steps, int step) throws Exception;
     }
 
-    private void cut(String name, Procedure procedure) throws Exception {
-        int step = isEachStep ? 1 : ThreadLocalRandom.current().nextInt(1, STEPS_MIN + 1);
-        try {
-            boolean hasFailed = procedure.failsAt(step);
-            while (isEachStep && hasFailed) {
-                hasFailed = procedure.failsAt(++step);
+    private void cut(String name, Procedure procedure, Path launcher, Protocol protocol, Path data) throws Exception {
+        int step = isEachStep ? 0 : ThreadLocalRandom.current().nextInt(STEPS_MIN);
+        boolean hasFailed;
+        do {
+            try (var nodes = new LedgerNodes(
+                    launcher, protocol, Files.createDirectories(data.resolve("from-" + step)), 1_000_000)) {
+                nodes.startAll();
+                // An order that fired would add the steps of its log entry.
+                try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
+                    audit.start(0);
+                    var steps = new Steps(nodes, audit, data.resolve("armed").toAbsolutePath());
+                    do {
+                        hasFailed = procedure.failsAt(steps, ++step);
+                    } while (isEachStep && hasFailed && step % STEPS_PER_GROUP != 0);
+                    steps.restart(0);
+                    audit.finish();
+                }
+            } catch (Exception e) {
+                throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
             }
-            Smoke.require(hasFailed || step > STEPS_MIN, "the power did not fail");
-        } catch (Exception e) {
-            throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
-        }
+        } while (isEachStep && hasFailed);
+        Smoke.require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
         Smoke.print(
                 "  the power failed at %s of %s",
                 isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
