@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks,
- * and snapshots that others wait for. Loop lane only, unless a method says otherwise.
+ * catching up, and snapshots that others wait for. Loop lane only, unless a method says otherwise.
  */
 public final class Operations {
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
@@ -39,6 +39,7 @@ public final class Operations {
     private final LogTail tail;
     private final LocalRequests requests;
     private final LeadershipTransfer transfer;
+    private final CatchUp catchUp;
 
     Operations(
             LoopParts<?> parts,
@@ -60,6 +61,7 @@ public final class Operations {
         tail = parts.log().tail();
         requests = parts.requests();
         transfer = new LeadershipTransfer(context, space);
+        catchUp = new CatchUp(current, kind);
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
@@ -95,6 +97,11 @@ public final class Operations {
         return demand;
     }
 
+    /** Any thread. */
+    public CatchUp catchUp() {
+        return catchUp;
+    }
+
     DiskSpace space() {
         return space;
     }
@@ -127,6 +134,7 @@ public final class Operations {
 
     private boolean isInTransition(Progress progress) {
         return current.isRepairing()
+                || catchUp.isAsking()
                 || progress.successor().isPresent()
                 || progress.fetch().isPresent()
                 || progress.membership().change().isPresent();
@@ -170,6 +178,7 @@ public final class Operations {
         }
         space.update(engine, progress, nowNanos);
         transfer.start(engine, progress, nowNanos);
+        catchUp.ask(nowNanos);
     }
 
     /** Completes what a poll has decided. */
@@ -179,6 +188,7 @@ public final class Operations {
                 .follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, nowNanos);
         changes.follow(progress, nowNanos);
+        catchUp.follow(progress);
     }
 
     /** Fetches the snapshot that the engine needs, if there is space for it. */
@@ -188,7 +198,7 @@ public final class Operations {
 
     /** Does what is due at the end of a run. Returns when the loop must run again. */
     long settle(long nowNanos) {
-        long checkAt = invitations.introduce(nowNanos);
+        long checkAt = Math.min(invitations.introduce(nowNanos), catchUp.wakeAt(nowNanos));
         boolean isSteady = isIdle() && !groupEntries.delaysCommands();
         return Math.min(Math.min(checkAt, transfer.wakeAt()), isSteady ? Long.MAX_VALUE : nowNanos + CHECK_NANOS);
     }

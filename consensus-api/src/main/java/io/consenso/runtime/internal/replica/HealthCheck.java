@@ -49,6 +49,16 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         } else if (context.node().log().space().isFull()) {
             return Optional.of("the disk is nearly full");
         }
-        return parts.loop.progress().fetch().map(fetch -> "fetches a snapshot from " + fetch.from());
+        return parts.loop
+                .progress()
+                .fetch()
+                .map(fetch -> "fetches a snapshot from " + fetch.from())
+                .or(this::lag);
+    }
+
+    private Optional<String> lag() {
+        return parts.loop.operations().catchUp().isReachedBy(parts.apply.appliedIndex())
+                ? Optional.empty()
+                : Optional.of("catches up with the leader");
     }
 }
