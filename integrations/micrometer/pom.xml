@@ -12,7 +12,7 @@
 
   <artifactId>consensus-micrometer</artifactId>
   <name>Consenso :: Micrometer</name>
-  <description>Metrics of replicas for Micrometer</description>
+  <description>Metrics of replicas for Micrometer, and health and metrics over HTTP</description>
 
   <dependencies>
     <dependency>
@@ -22,6 +22,12 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <!-- Only HttpEndpoint needs it. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -46,11 +52,6 @@
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,10 +16,13 @@ import io.consenso.spi.Transport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,6 +151,16 @@ public final class Node implements AutoCloseable {
     /** Returns when the certificate of this process expires, if it has one. */
     public Optional<Instant> certificateExpiry() {
         return resources.transport().certificateExpiry();
+    }
+
+    /**
+     * Returns the replicas that have started and are not closed, by the name of their group. Halted ones are included.
+     * The map is a copy.
+     */
+    public synchronized SortedMap<String, Replica> groups() {
+        SortedMap<String, Replica> started = new TreeMap<>();
+        groups.forEach((group, replica) -> replica.ifPresent(open -> started.put(group, open)));
+        return Collections.unmodifiableSortedMap(started);
     }
 
     /** Returns a builder for this process's replica of a group. The name of the group is the same on all members. */

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
+import io.consenso.runtime.Replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -38,4 +39,18 @@ record Backend(
         Function<PeerId, CompletableFuture<Void>> transfer,
         Function<Membership, CompletableFuture<Membership>> changeMembership,
         Function<Membership, CompletableFuture<Membership>> forceMembership,
-        Function<PeerId, CompletableFuture<Membership>> replaceStorage) {}
+        Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
+    static Backend of(Replica replica, KvStore store) {
+        return new Backend(
+                replica.node().self().value(),
+                replica::propose,
+                replica::query,
+                store::longestValueBytes,
+                replica::batch,
+                replica::status,
+                replica::transferLeadership,
+                replica::changeMembership,
+                replica::forceMembership,
+                replica::replaceStorage);
+    }
+}

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Metrics of replicas for Micrometer. */
+/** Metrics of replicas for Micrometer, and health and metrics over HTTP. */
 @NullMarked
 package io.consenso.micrometer;
 

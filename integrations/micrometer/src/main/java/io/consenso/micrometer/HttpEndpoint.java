@@ -1,0 +1,134 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.micrometer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.consenso.Addresses;
+import io.consenso.runtime.Node;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Serves the health and the metrics of a node with the HTTP server of the JDK. It covers all groups, also those that start
+ * later. Needs the dependency {@code io.micrometer:micrometer-registry-prometheus}.
+ *
+ * <pre>{@code
+ * HttpEndpoint http = HttpEndpoint.start(node, new InetSocketAddress(8080));
+ * }</pre>
+ *
+ * <ul>
+ *   <li>{@code /live} has the status 200, or 503 if a replica has halted.
+ *   <li>{@code /ready} has the status 200 if there is a replica and all are ready, otherwise 503.
+ *   <li>{@code /metrics} has those of {@link NodeMetrics} and {@link ReplicaMetrics}, in the text format of Prometheus.
+ * </ul>
+ *
+ * <p>There is no TLS and no authentication. No request changes anything. Thread-safe.
+ */
+public final class HttpEndpoint implements AutoCloseable {
+    private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Node node;
+    private final Scrapes scrapes;
+    private final HttpServer server;
+    private final ExchangeThreads threads;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    private HttpEndpoint(Node node, Scrapes scrapes, HttpServer server, Duration timeout) {
+        this.node = node;
+        this.scrapes = scrapes;
+        this.server = server;
+        threads = new ExchangeThreads(timeout);
+    }
+
+    /**
+     * Starts the server. Closing the node does not close it.
+     *
+     * @param address with port 0, the system chooses a free port
+     * @throws IOException if the server cannot listen on the address
+     * @throws IllegalStateException if the registry for Prometheus is not on the class path
+     */
+    public static HttpEndpoint start(Node node, InetSocketAddress address) throws IOException {
+        return start(node, address, EXCHANGE_TIMEOUT);
+    }
+
+    static HttpEndpoint start(Node node, InetSocketAddress address, Duration timeout) throws IOException {
+        HttpEndpoint endpoint = new HttpEndpoint(node, scrapesOf(node), bind(address), timeout);
+        endpoint.server.createContext("/", endpoint::handle);
+        endpoint.server.setExecutor(endpoint.threads);
+        endpoint.server.start();
+        return endpoint;
+    }
+
+    private static Scrapes scrapesOf(Node node) {
+        try {
+            return new Scrapes(node);
+        } catch (NoClassDefFoundError e) {
+            throw new IllegalStateException(
+                    "HttpEndpoint needs the dependency io.micrometer:micrometer-registry-prometheus", e);
+        }
+    }
+
+    private static HttpServer bind(InetSocketAddress address) throws IOException {
+        try {
+            return HttpServer.create(address, 0);
+        } catch (IOException e) {
+            throw new IOException("cannot listen on " + Addresses.format(address) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the address on which the server listens. */
+    public InetSocketAddress address() {
+        return server.getAddress();
+    }
+
+    /** Returns the registry behind {@code /metrics}, for meters of the application. */
+    public MeterRegistry registry() {
+        return scrapes.registry();
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            switch (exchange.getRequestURI().getPath()) {
+                case "/metrics" -> answer(exchange, 200, scrapes.text());
+                case "/live" -> answer(exchange, Probe.live(node.groups()));
+                case "/ready" -> answer(exchange, Probe.ready(node.groups()));
+                default -> answer(exchange, 404, "use /metrics, /live or /ready\n");
+            }
+        }
+    }
+
+    private static void answer(HttpExchange exchange, Probe probe) throws IOException {
+        answer(exchange, probe.isPassed() ? 200 : 503, probe.text());
+    }
+
+    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+        Headers headers = exchange.getResponseHeaders();
+        headers.set("Content-Type", "text/plain; charset=utf-8");
+        headers.set("X-Content-Type-Options", "nosniff");
+        headers.set("Connection", "close");
+        if (exchange.getRequestMethod().equals("HEAD")) {
+            exchange.sendResponseHeaders(status, -1);
+        } else {
+            byte[] body = text.getBytes(UTF_8);
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** Closes the port and all connections, and ends the threads. Calling it again has no effect. */
+    @Override
+    public void close() {
+        if (isClosed.compareAndSet(false, true)) {
+            server.stop(0);
+            threads.close();
+            scrapes.registry().close();
+        }
+    }
+}
