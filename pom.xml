@@ -38,8 +38,9 @@
     <module>consensus-paxos</module>
     <module>consensus-transport-netty</module>
     <module>consensus-raft</module>
-    <!-- The command line needs neither of these two, so it is built beside them. -->
+    <!-- The command line needs none of these three, so it is built beside them. -->
     <module>consensus-coordination</module>
+    <module>integrations/kubernetes</module>
     <module>integrations/micrometer</module>
     <module>cli</module>
     <module>examples</module>
@@ -132,6 +133,11 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

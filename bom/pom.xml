@@ -57,6 +57,11 @@
         <artifactId>consensus-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
