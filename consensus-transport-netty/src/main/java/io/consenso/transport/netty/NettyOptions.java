@@ -166,6 +166,11 @@ public final class NettyOptions {
         return set.polling;
     }
 
+    /** Returns how long the event loops of a process with this quota poll. */
+    Duration pollingUnder(CpuQuota quota) {
+        return set.isPollingSet || !quota.exists() ? set.polling : Duration.ZERO;
+    }
+
     public boolean isClient() {
         return set.isClient;
     }
@@ -251,6 +256,7 @@ public final class NettyOptions {
         private Duration idleTimeout = Duration.ofMillis(1_500);
         private int threads = 1;
         private Duration polling = Duration.ofNanos(200_000);
+        private boolean isPollingSet;
         private boolean isClient;
         private Optional<TlsOptions> tls = Optional.empty();
         private Optional<Supplier<char[]>> tlsPassword = Optional.empty();
@@ -378,12 +384,13 @@ public final class NettyOptions {
 
         /**
          * Sets how long an event loop thread polls its sockets before it sleeps, at most 1 ms. This shortens latencies.
-         * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave. Set
-         * zero if the process has a quota of processor time. It has no effect with Netty 4.1. Default: 200
-         * microseconds, and zero for a client.
+         * But if frames arrive at shorter intervals, the thread uses all processor time that other threads leave. It has
+         * no effect with Netty 4.1. Default: 200 microseconds; zero for a client, and if a cgroup sets a quota of
+         * processor time when the transport starts.
          */
         public Builder polling(Duration max) {
             polling = max;
+            isPollingSet = true;
             return this;
         }
 

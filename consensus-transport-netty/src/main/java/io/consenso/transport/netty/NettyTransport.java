@@ -16,6 +16,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -106,7 +107,10 @@ public final class NettyTransport implements Transport {
         return bind(
                 options,
                 resolver,
-                EventLoops.start(options.threads(), options.polling(), new LoopThread.Factory(name)));
+                EventLoops.start(
+                        options.threads(),
+                        options.pollingUnder(new CpuQuota(Path.of("/"))),
+                        new LoopThread.Factory(name)));
     }
 
     static NettyTransport bind(NettyOptions options, Resolver resolver, EventLoops loops) throws IOException {
