@@ -111,6 +111,29 @@ class TlsTest {
 
     @Test
     @Tag("process")
+    void aMountedSecretIsReadAgainWhenItsLinkIsSwapped() throws Exception {
+        X509Bundle next = authority("next");
+        Path secret = Files.createDirectories(directory.resolve("secret"));
+        issue("secret/..1", "member:a");
+        Files.createSymbolicLink(secret.resolve("..data"), Path.of("..1"));
+        for (String name : List.of("ca.crt", "tls.crt", "tls.key")) {
+            Files.createSymbolicLink(secret.resolve(name), Path.of("..data", name));
+        }
+        start(A, TlsOptions.in(secret));
+        TlsOptions onlyNext = write("b", certificate("member:b").buildIssuedBy(next));
+        Files.writeString(onlyNext.trusted(), next.getCertificatePEM());
+        start(B, onlyNext);
+
+        TlsOptions renewed = write("secret/..2", certificate("member:a").buildIssuedBy(next));
+        Files.writeString(renewed.trusted(), authority.getCertificatePEM() + next.getCertificatePEM());
+        Path link = Files.createSymbolicLink(secret.resolve("..data_tmp"), Path.of("..2"));
+        Files.move(link, secret.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
+
+        assertExchange(A, B);
+    }
+
+    @Test
+    @Tag("process")
     void anExpiredCertificateIsRefusedAndDoesNotStopTheOthers() throws Exception {
 
         Instant end = Instant.now().plusSeconds(6);
