@@ -30,9 +30,13 @@ record NameServers(Path file, int port) implements SystemResolver.Source {
     private static final Pattern NDOTS = Pattern.compile("ndots:\\d{1,2}");
     private static final String NDOTS_PREFIX = "ndots:";
 
+    static NameServers ofSystem() {
+        return new NameServers(Path.of("/etc/resolv.conf"), PORT);
+    }
+
     @Override
     public List<InetAddress> lookUp(String name) {
-        List<List<String>> settings = HostsFile.lines(file, words -> words.size() > 1);
+        List<List<String>> settings = settings();
         String servers = servers(settings);
         if (servers.isEmpty()) {
             return List.of();
@@ -50,12 +54,21 @@ record NameServers(Path file, int port) implements SystemResolver.Source {
         }
     }
 
-    String servers(List<List<String>> settings) {
+    List<List<String>> settings() {
+        return HostsFile.lines(file, words -> words.size() > 1);
+    }
+
+    /** Returns the name servers. The host name of each is its address as the file has it. */
+    static List<InetAddress> addresses(List<List<String>> settings) {
         return settings.stream()
                 .filter(words -> words.get(0).equals("nameserver"))
-                .map(words -> words.get(1))
-                .filter(server -> HostsFile.address(server, server).isPresent())
-                .map(server -> "dns://" + Addresses.format(server, port))
+                .flatMap(words -> HostsFile.address(words.get(1), words.get(1)).stream())
+                .toList();
+    }
+
+    String servers(List<List<String>> settings) {
+        return addresses(settings).stream()
+                .map(server -> "dns://" + Addresses.format(server.getHostName(), port))
                 .collect(Collectors.joining(" "));
     }
 

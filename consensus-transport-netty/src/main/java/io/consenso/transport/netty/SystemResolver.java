@@ -63,7 +63,7 @@ final class SystemResolver implements Resolver {
 
     private static List<InetAddress> askNameServers(String name) {
         try {
-            return new NameServers(Path.of("/etc/resolv.conf"), NameServers.PORT).lookUp(name);
+            return NameServers.ofSystem().lookUp(name);
         } catch (LinkageError e) {
             // The runtime lacks the module java.naming.
             return List.of();

@@ -47,7 +47,7 @@ class SystemResolverTest {
     }
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
         server.close();
     }
 
