@@ -1,0 +1,218 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.lab.availability;
+
+import io.consenso.ConsensusException;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.client.Admin;
+import io.consenso.client.Client;
+import io.consenso.client.MemberStatus;
+import io.consenso.transport.netty.NettyOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Clients that write and read, and the commands of {@link WriteLoad}. Each command returns its answer, or throws {@link
+ * IllegalStateException}. One thread at a time.
+ */
+final class RunningLoad implements AutoCloseable {
+    private static final Duration RETRY = Duration.ofMillis(100);
+
+    private final Settings settings;
+    private final Acknowledgements acknowledgements = new Acknowledgements();
+    private final List<LoadClient> clients = new ArrayList<>();
+
+    /** The earlier histories, with what has survived of each. */
+    private final Map<Round, Map<String, List<Long>>> survivors = new LinkedHashMap<>();
+
+    private Round round;
+    private String event = "";
+    private long eventNanos;
+
+    /** @param timeout how long a command waits for the group */
+    record Settings(NettyOptions network, String group, Lists lists, int clients, Duration pause, Duration timeout) {}
+
+    private interface Attempt<T> {
+        T get() throws ExecutionException, InterruptedException;
+    }
+
+    RunningLoad(Settings settings) {
+        this.settings = settings;
+        round = new Round(settings.lists(), acknowledgements);
+    }
+
+    void start() throws IOException {
+        for (int i = 0; i < settings.clients(); i++) {
+            LoadClient client = open();
+            clients.add(client);
+            client.start(i, round, settings.pause());
+        }
+    }
+
+    private LoadClient open() throws IOException {
+        return new LoadClient(settings.network(), settings.group());
+    }
+
+    String await() throws InterruptedException {
+        long began = System.nanoTime();
+        boolean isWritten = acknowledgements.await(began, settings.timeout());
+        round.requireNoWrongAnswer();
+        require(
+                isWritten,
+                "no write for " + settings.timeout().toSeconds() + " s; last failure: " + round.lastFailure());
+        return "ms=" + millis(System.nanoTime() - began);
+    }
+
+    String begin(String name) {
+        require(!name.isEmpty(), "an event needs a name");
+        require(event.isEmpty(), "the event '" + event + "' has not ended");
+        event = name;
+        eventNanos = System.nanoTime();
+        return "";
+    }
+
+    String end() throws InterruptedException {
+        String name = event;
+        require(!name.isEmpty(), "no event has begun");
+        event = "";
+        if (!round.isLost()) {
+            await();
+        }
+        long now = System.nanoTime();
+        long ofOneClient = IntStream.range(0, settings.clients())
+                .mapToLong(one -> acknowledgements.longestPauseNanos(eventNanos, now, client -> client == one))
+                .max()
+                .orElseThrow();
+        return "longest_ms=" + millis(acknowledgements.longestPauseNanos(eventNanos, now, client -> true))
+                + " client_ms=" + millis(ofOneClient) + " writes=" + acknowledgements.count(eventNanos, now)
+                + " event=" + name;
+    }
+
+    String since(long epochMillis) throws InterruptedException {
+        long agoMillis = System.currentTimeMillis() - epochMillis;
+        require(agoMillis >= 0 && agoMillis < TimeUnit.DAYS.toMillis(1), "the instant must be within the last day");
+        long fromNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
+        if (acknowledgements.firstSince(fromNanos).isEmpty()) {
+            await();
+        }
+        return "ms=" + millis(acknowledgements.firstSince(fromNanos).orElseThrow() - fromNanos);
+    }
+
+    String members(long count) throws InterruptedException {
+        long began = System.nanoTime();
+        await();
+        Set<Long> writes = round.acknowledged();
+        long index =
+                clients.stream().mapToLong(each -> each.client().index()).max().orElseThrow();
+        retry(() -> requireMembers(count, index));
+        round.replicated(writes);
+        return "ms=" + millis(System.nanoTime() - began);
+    }
+
+    private Membership requireMembers(long count, long index) throws ExecutionException, InterruptedException {
+        Admin admin = clients.get(0).client().admin();
+        Membership members = admin.members().get();
+        if (members.voters().size() != count || members.change().isPresent()) {
+            throw new ExecutionException("the members are " + members, null);
+        }
+        for (PeerId voter : members.voters()) {
+            MemberStatus status = admin.status(voter, Duration.ofSeconds(1)).get();
+            if (!status.health().isReady()
+                    || status.appliedIndex() < index
+                    || !status.membership().equals(members)) {
+                throw new ExecutionException("a member is behind index " + index + " or not ready: " + status, null);
+            }
+        }
+        return members;
+    }
+
+    /** The running clients stay with their history. Only a new one would use a second group. */
+    String lost(long seconds) throws IOException, InterruptedException {
+        round.loseMajority();
+        LoadClient fresh = open();
+        try (fresh) {
+            fresh.start(settings.clients(), round, settings.pause());
+            TimeUnit.SECONDS.sleep(seconds);
+        }
+        fresh.awaitStopped();
+        round.requireNoWrongAnswer();
+        return "";
+    }
+
+    String recovered() throws IOException, InterruptedException {
+        require(round.isLost(), "the majority was not declared lost");
+        close();
+        for (LoadClient client : clients) {
+            client.awaitStopped();
+        }
+        clients.clear();
+        Round old = round;
+        try (LoadClient reader = open()) {
+            Map<String, List<Long>> content = retry(() -> old.read(reader.client()));
+            survivors.put(old, content);
+            int missing = old.check(content);
+            return "kept=" + (old.acknowledged().size() - missing) + " missing=" + missing;
+        } finally {
+            round = new Round(settings.lists(), acknowledgements);
+            start();
+        }
+    }
+
+    /** Stops the clients, reads everything, and checks it. */
+    String finish() throws InterruptedException {
+        require(!round.isLost(), "the majority is still lost, so the writes cannot be checked");
+        await();
+        clients.forEach(LoadClient::stop);
+        for (LoadClient client : clients) {
+            client.awaitStopped();
+        }
+        Client reader = clients.get(0).client();
+        round.check(retry(() -> round.read(reader)));
+        for (Map.Entry<Round, Map<String, List<Long>>> old : survivors.entrySet()) {
+            require(
+                    retry(() -> old.getKey().read(reader)).equals(old.getValue()),
+                    "what has survived a recovery has changed since");
+        }
+        return "linearizable: " + acknowledgements.count(Long.MIN_VALUE, Long.MAX_VALUE) + " acknowledged writes, "
+                + survivors.size() + " recoveries";
+    }
+
+    private <T> T retry(Attempt<T> attempt) throws InterruptedException {
+        long began = System.nanoTime();
+        while (true) {
+            try {
+                return attempt.get();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof ConsensusException.Rejected
+                        || System.nanoTime() - began > settings.timeout().toNanos()) {
+                    throw new IllegalStateException(e.getMessage(), e);
+                }
+            }
+            Thread.sleep(RETRY.toMillis());
+        }
+    }
+
+    private static long millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalStateException(otherwise);
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(LoadClient::close);
+    }
+}
