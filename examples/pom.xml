@@ -46,6 +46,10 @@
       <groupId>io.consenso</groupId>
       <artifactId>consensus-micrometer</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-kubernetes</artifactId>
+    </dependency>
     <!-- The examples read their options as the command consenso does, and kv recover runs it. -->
     <dependency>
       <groupId>io.consenso</groupId>

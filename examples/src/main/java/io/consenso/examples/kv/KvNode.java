@@ -8,8 +8,11 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.autopilot.Autopilot;
 import io.consenso.engine.EngineFactory;
+import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
+import io.consenso.examples.Parts;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.Replica;
@@ -27,8 +30,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ final class KvNode implements Closeable {
     private static final int HALT_LENGTH_MAX = 4_000;
     static final String GROUP = "kv";
 
-    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final Parts parts = new Parts();
 
     private KvNode() {}
 
@@ -67,6 +68,7 @@ final class KvNode implements Closeable {
      * @param isSwitched whether standard input can cut the node off from the others
      * @param node the limits of the node; its Redis clients get half of the connections
      * @param maxMemory the limit on the size of the store that this node sets when it leads; 0 for no limit
+     * @param autopilot present if the group runs itself
      */
     record Settings(
             NettyOptions network,
@@ -83,7 +85,8 @@ final class KvNode implements Closeable {
             boolean join,
             boolean isSwitched,
             NodeOptions node,
-            OptionalLong maxMemory) {
+            OptionalLong maxMemory,
+            Optional<AutopilotFlags.Settings> autopilot) {
         Settings {
             formWithout = List.copyOf(formWithout);
             witnesses = List.copyOf(witnesses);
@@ -119,7 +122,8 @@ final class KvNode implements Closeable {
                     join,
                     isSwitched,
                     NodeOptions.defaults(),
-                    OptionalLong.empty());
+                    OptionalLong.empty(),
+                    Optional.empty());
         }
     }
 
@@ -142,20 +146,12 @@ final class KvNode implements Closeable {
                 .connectionsMax(connections - connections / 2)
                 .build();
         Node node =
-                opened(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
+                parts.add(open(settings.network(), settings.data(), settings.storage(), limits, settings.isSwitched()));
         KvStore store = new KvStore();
-        Replica.Builder builder = node.replica(GROUP);
-        if (settings.join()) {
-            builder.join();
-        }
-        Replica replica = opened(builder.engine(settings.engine())
-                .stateMachine(store)
-                .options(settings.replica())
-                .listener(new Reporter(node.self()))
-                .formWithout(settings.formWithout().stream().map(PeerId::of).toList())
-                .witnesses(settings.witnesses().stream().map(PeerId::of).toList())
-                .replaceLostStorage(settings.replaceLostStorage())
-                .start());
+        Replica.Builder builder = replica(node, settings).stateMachine(store);
+        Autopilot autopilot =
+                settings.autopilot().isPresent() ? settings.autopilot().get().start(builder) : null;
+        Replica replica = parts.add(autopilot == null ? builder.start() : autopilot.replica());
         long snapshot = replica.status().snapshotIndex();
         if (snapshot > 0) {
             LOG.info("{}: restored snapshot at index {}", node.self(), snapshot);
@@ -171,11 +167,32 @@ final class KvNode implements Closeable {
                 replica::changeMembership,
                 replica::forceMembership,
                 replica::replaceStorage);
-        opened(new LeaderTimer(replica, store, settings.maxMemory()));
+        parts.add(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
-            opened(Monitoring.serve(HostPort.resolved(settings.http().get()), node, replica));
+            parts.add(Monitoring.serve(HostPort.resolved(settings.http().get()), node, replica));
         }
-        opened(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
+        parts.add(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
+        if (autopilot != null) {
+            // It closes first, so that the node serves while it waits for its removal.
+            parts.add(autopilot);
+        }
+    }
+
+    private static Replica.Builder replica(Node node, Settings settings) {
+        Replica.Builder builder = node.replica(GROUP);
+        if (settings.join()) {
+            builder.join();
+        }
+        return builder.engine(settings.engine())
+                .options(settings.replica())
+                .listener(new Reporter(node.self()))
+                .formWithout(settings.formWithout().stream().map(PeerId::of).toList())
+                .witnesses(settings.witnesses().stream()
+                        .map(PeerId::of)
+                        // The autopilot asks each other node whether it is a witness.
+                        .filter(id -> settings.autopilot().isEmpty() || id.equals(node.self()))
+                        .toList())
+                .replaceLostStorage(settings.replaceLostStorage());
     }
 
     static NettyOptions.Builder network(String id, String peers, @Nullable Path tls) {
@@ -208,21 +225,9 @@ final class KvNode implements Closeable {
         }
     }
 
-    private <T extends AutoCloseable> T opened(T part) {
-        parts.push(part);
-        return part;
-    }
-
     @Override
     public void close() {
-        while (!parts.isEmpty()) {
-            AutoCloseable part = parts.pop();
-            try {
-                part.close();
-            } catch (Exception e) {
-                LOG.warn("closing {}", part, e);
-            }
-        }
+        parts.close();
     }
 
     /** Logs the events of the replica. If the replica halts, the process ends, so that its supervisor notices. */

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Words;
 import io.consenso.cli.Arguments;
+import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
@@ -25,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs one node until the process is stopped. */
@@ -40,6 +42,9 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(names = "--peers", required = true, description = "All nodes: a=host:port,b=host:port,c=host:port.")
     private String peers;
+
+    @Mixin
+    private final AutopilotFlags autopilot = new AutopilotFlags();
 
     @Option(
             names = "--listen",
@@ -190,7 +195,8 @@ final class NodeCommand implements Callable<Integer> {
                 join,
                 isSwitched,
                 nodeOptions(),
-                maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory));
+                maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory),
+                autopilot.settings(network.build()));
     }
 
     private NodeOptions nodeOptions() {

@@ -9,10 +9,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.cli.Arguments;
+import io.consenso.examples.AutopilotFlags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests how a node reads its options. It does not start. */
@@ -62,6 +68,34 @@ class NodeCommandTest {
         assertThat(settings.node().connectionsMax()).isEqualTo(200);
         assertThat(settings.replica().version()).isEqualTo(KvStore.VERSION);
         assertThat(settings("--library-version=2").replica().version()).isEqualTo(1);
+    }
+
+    @Test
+    void theMembersComeFromAListOrAFile(@TempDir Path directory) throws IOException {
+        assertThat(settings().autopilot()).isEmpty();
+        AutopilotFlags.Settings listed =
+                settings("--members=a=one:1, file=two:2").autopilot().orElseThrow();
+        assertThat(listed.wanted().read()).containsOnlyKeys(PeerId.of("a"), PeerId.of("file"));
+        assertThat(listed.options().mayFound()).isTrue();
+        Path file = Files.writeString(directory.resolve("x=y"), "c=three:3");
+        AutopilotFlags.Settings filed =
+                settings("--members=file:" + file, "--no-founding").autopilot().orElseThrow();
+        assertThat(filed.wanted().read()).containsOnlyKeys(PeerId.of("c"));
+        assertThat(filed.options().mayFound()).isFalse();
+    }
+
+    @Test
+    void flagsThatContradictTheMembersAreRefused() {
+        for (String flag : List.of("--join", "--replace-lost-storage", "--form-without=b")) {
+            assertThatThrownBy(() -> settings("--members=a=one:1", flag))
+                    .hasMessageStartingWith(flag.replace("=b", "") + " contradicts --members");
+        }
+        assertThatThrownBy(() -> settings("--members=a=one:1", "--peers=a=one:1,b=two:2"))
+                .hasMessageEndingWith("names only this node: --peers=a=one:1");
+        assertThatThrownBy(() -> settings("--no-founding")).hasMessage("--no-founding needs --members");
+        for (String source : List.of("", "consul:kv", "a=one", "file:", "dns:", "dns:a b")) {
+            assertThatThrownBy(() -> settings("--members=" + source)).hasMessageStartingWith("--members: ");
+        }
     }
 
     @Test

@@ -1,0 +1,112 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples;
+
+import io.consenso.Addresses;
+import io.consenso.ForeignText;
+import io.consenso.PathText;
+import io.consenso.PeerId;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.autopilot.WantedMembers;
+import io.consenso.kubernetes.StatefulSetMembers;
+import io.consenso.runtime.Replica;
+import io.consenso.transport.netty.DnsMembers;
+import io.consenso.transport.netty.NettyOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullUnmarked;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The flags that turn the autopilot of a node on. */
+@NullUnmarked // picocli fills the fields
+public final class AutopilotFlags {
+    private static final List<String> REPLACED = List.of("--join", "--form-without", "--replace-lost-storage");
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+            names = "--members",
+            paramLabel = "SOURCE",
+            description = "Let the group found, change and repair itself. --peers then names only this node. The wanted"
+                    + " members are a=host:port,b=host:port or file:PATH or dns:NAME or statefulset:NAME.")
+    private String source;
+
+    @Option(names = "--no-founding", description = "With --members: never begin a new, empty group.")
+    private boolean noFounding;
+
+    /**
+     * The settings of an autopilot.
+     *
+     * @param wanted the source of the members
+     * @param options whether it may found a group
+     */
+    public record Settings(WantedMembers wanted, AutopilotOptions options) {
+        /** Starts the replica with its autopilot. */
+        public Autopilot start(Replica.Builder replica) throws IOException {
+            return Autopilot.start(replica, wanted, options);
+        }
+    }
+
+    /**
+     * Returns the settings, or empty without {@code --members}.
+     *
+     * @throws IllegalArgumentException if the source is invalid or unavailable here, or another flag contradicts it
+     */
+    public Optional<Settings> settings(NettyOptions network) {
+        if (source == null) {
+            require(!noFounding, "--no-founding needs --members");
+            return Optional.empty();
+        }
+        for (String flag : REPLACED) {
+            OptionSpec option = command.findOption(flag);
+            require(
+                    option == null
+                            || option.originalStringValues().isEmpty()
+                            || Boolean.FALSE.equals(option.getValue()),
+                    flag + " contradicts --members, with which a node finds out by itself how it starts");
+        }
+        Map<PeerId, InetSocketAddress> own =
+                Map.of(network.self(), network.peers().get(network.self()));
+        require(
+                network.peers().equals(own),
+                "with --members, --peers names only this node: --peers=" + Addresses.formatPeers(own));
+        try {
+            return Optional.of(new Settings(
+                    wanted(own.get(network.self()).getPort()),
+                    AutopilotOptions.defaults().withMayFound(!noFounding)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("--members: " + ForeignText.reason(e), e);
+        }
+    }
+
+    private WantedMembers wanted(int port) throws IOException {
+        String[] parts = source.strip().split(":", 2);
+        String rest = parts.length == 2 ? parts[1].strip() : "";
+        return switch (parts[0]) {
+            case "file" -> WantedMembers.file(PathText.parse(rest));
+            case "dns" -> DnsMembers.of(rest);
+            case "statefulset" -> StatefulSetMembers.inPod(rest, port);
+            default -> {
+                require(
+                        source.contains("="),
+                        "must be a=host:port,b=host:port or file:PATH or dns:NAME or statefulset:NAME, but is "
+                                + ForeignText.quoted(source));
+                yield WantedMembers.of(Addresses.withBrackets(source));
+            }
+        };
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}
