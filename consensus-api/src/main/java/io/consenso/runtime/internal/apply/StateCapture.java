@@ -106,6 +106,7 @@ public final class StateCapture {
     void applied(Entry entry) {
         if (entry.kind() == Entry.Kind.MEMBERSHIP) {
             members = Optional.of(MembershipCodec.after(members(), entry.payload()));
+            trigger.follow(members());
         }
         trigger.applied(entry.index(), entry.size());
     }
@@ -215,6 +216,7 @@ public final class StateCapture {
             trigger.linked(store.linkedBytes(snapshot));
         }
         members = Optional.of(snapshot.meta().membership());
+        trigger.follow(members());
     }
 
     private void restoreStream(SnapshotStore.Stored snapshot, SnapshotHeader header, InputStream in)

@@ -25,7 +25,9 @@ public final class SnapshotTrigger {
     public static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ReplicaOptions options;
-    private final double share;
+    private final PeerId self;
+    private final boolean hasFounders;
+    private double share;
     private long appliedIndex;
     private long appliedBytes;
     private Marks marks = Marks.at(Extent.NONE);
@@ -56,8 +58,17 @@ public final class SnapshotTrigger {
 
     public SnapshotTrigger(ReplicaOptions options, PeerId self, Optional<Membership> founders, long nowNanos) {
         this.options = options;
+        this.self = self;
+        hasFounders = founders.isPresent();
         share = founders.map(members -> shareBefore(self, members.voters())).orElse(0.0);
         sinceNanos = nowNanos;
+    }
+
+    /** Reports the members at the applied position. A replica that was started without founders takes its shift from them. */
+    public void follow(Membership members) {
+        if (!hasFounders && members.isVoter(self)) {
+            share = shareBefore(self, members.voters());
+        }
     }
 
     private static double shareBefore(PeerId self, SortedSet<PeerId> voters) {
