@@ -3,10 +3,15 @@
 package io.consenso.examples.ledger;
 
 import io.consenso.PeerId;
+import io.consenso.Quantities;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.examples.AutopilotFlags;
+import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
+import io.consenso.examples.Parts;
 import io.consenso.examples.Protocol;
+import io.consenso.micrometer.HttpEndpoint;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
@@ -18,13 +23,16 @@ import io.consenso.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullUnmarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs one node until the process is stopped. If its replica halts, the process ends, so that a supervisor notices. */
@@ -39,6 +47,9 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     @Option(names = "--peers", required = true, description = "All nodes: a=host:port,b=host:port,c=host:port.")
     private String peers;
 
+    @Mixin
+    private final AutopilotFlags autopilot = new AutopilotFlags();
+
     @Option(names = "--data", required = true, description = "Directory of the log, the snapshots and the accounts.")
     private Path data;
 
@@ -47,6 +58,12 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos, the same on all nodes.")
     private String engine;
+
+    @Option(names = "--election-timeout-ms", description = "In milliseconds, or as in 1s; 1000 by default.")
+    private String electionTimeout = "1000";
+
+    @Option(names = "--http", description = "Where to serve /metrics, /live and /ready.")
+    private InetSocketAddress http;
 
     @Option(names = "--tls", description = "A directory with ca.crt, and tls.crt and tls.key or tls.p12.")
     private Path tls;
@@ -64,27 +81,36 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
-        var factory = Protocol.named(engine).engine(Protocol.ELECTION_TIMEOUT);
+        var factory = Protocol.named(engine).engine(Quantities.parseDuration(electionTimeout, TimeUnit.MILLISECONDS));
         ReplicaOptions options = options();
-        try (Node node = Node.start(NettyTransport.bind(network()), RocksStorage.at(data))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "stop"));
+        NettyOptions network = network();
+        Optional<AutopilotFlags.Settings> piloted = autopilot.settings(network);
+        try (Parts parts = new Parts()) {
+            Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data)));
+            Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
             LocalProcess.exitWithParent();
+            serveHttp(node, parts);
             Replica.Builder replica = node.replica(LedgerCommand.GROUP)
                     .engine(factory)
                     .stateMachine(new Ledger())
                     .options(options)
                     .listener(this);
-            (join ? replica.join() : replica).start();
+            if (piloted.isPresent()) {
+                // It closes first, so that the node serves while it waits for its removal.
+                parts.add(piloted.get().start(replica));
+            } else {
+                (join ? replica.join() : replica).start();
+            }
             LOG.info("{}: started, with its data in {}", id, data);
             throw new IOException("halted: " + halt.get().getMessage(), halt.get());
         }
     }
 
-    private static void close(Node node) {
-        try {
-            node.close();
-        } catch (IOException e) {
-            LOG.warn("closing the node failed", e);
+    private void serveHttp(Node node, Parts parts) throws IOException {
+        if (http != null) {
+            // The server of the JDK has no limit by default.
+            System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
+            parts.add(HttpEndpoint.start(node, HostPort.resolved(http)));
         }
     }
 
