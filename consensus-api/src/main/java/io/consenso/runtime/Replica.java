@@ -45,6 +45,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -295,6 +296,18 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /** Returns the line of {@link #advise}, which the autopilot sets. */
     public Optional<String> advice() {
         return running.advice();
+    }
+
+    /**
+     * Returns how many more voters may fail while the group can still commit commands and elect a leader. Only the leader
+     * knows that; on other replicas, the result is empty. This is cheap, and does not wake the group.
+     *
+     * <p>A voter counts if it answers with its own storage, has the log that it needs to be {@linkplain #health ready},
+     * and its disk has space and does not hang. A silent one counts for a few more seconds. While old and new voters
+     * decide together, the result is the lower one of both.
+     */
+    public OptionalInt toleratedFailures() {
+        return running.toleratedFailures();
     }
 
     /** Returns how many sessions the group has, as far as this replica has applied the log. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -69,6 +70,17 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
                 "diverged.index",
                 "The entry at which this replica differs from the majority, or 0",
                 this::divergedIndex);
+        meters.flag(
+                "advice",
+                "1 if the replica has advice for the operator",
+                one -> one.advice().isPresent());
+        meters.measure(
+                "tolerated.failures",
+                "How many more voters may fail; NaN unless the replica leads",
+                one -> one.toleratedFailures().stream()
+                        .asDoubleStream()
+                        .findAny()
+                        .orElse(Double.NaN));
         meters.gauge("epoch", "Changes with each election", Status::epoch);
         meters.gauge(
                 "voters",
@@ -118,7 +130,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         }
 
         void number(String name, String description, ToLongFunction<Replica> value) {
-            added(Gauge.builder(PREFIX + name, replica, one -> (double) value.applyAsLong(one))
+            measure(name, description, one -> (double) value.applyAsLong(one));
+        }
+
+        void measure(String name, String description, ToDoubleFunction<Replica> value) {
+            added(Gauge.builder(PREFIX + name, replica, value)
                     .description(description)
                     .tags(tags)
                     .register(registry));

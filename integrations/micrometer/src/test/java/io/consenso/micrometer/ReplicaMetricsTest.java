@@ -16,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,7 @@ class ReplicaMetricsTest {
 
     ReplicaMetricsTest() {
         metrics.bindTo(registry);
+        simulation.run(Duration.ofSeconds(1));
     }
 
     @AfterEach
@@ -61,6 +63,16 @@ class ReplicaMetricsTest {
 
         metrics.close();
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void onlyALeaderSaysHowManyFailuresAreTolerated() {
+        assertThat(values("tolerated.failures", "advice")).containsExactly(1.0, 0.0);
+
+        cluster.replica(leader).orElseThrow().advise(Optional.of("waits"));
+        simulation.network().isolate(leader);
+        simulation.run(Duration.ofSeconds(5));
+        assertThat(values("tolerated.failures", "advice")).containsExactly(Double.NaN, 1.0);
     }
 
     @Test

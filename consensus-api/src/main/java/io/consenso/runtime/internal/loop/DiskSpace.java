@@ -55,7 +55,8 @@ final class DiskSpace {
         return (byte) ((disk.isLow() ? LOW : 0) | (isRefusing ? REFUSING : 0));
     }
 
-    void heard(PeerId peer, byte reported) {
+    void heard(PeerId peer, byte all) {
+        byte reported = (byte) (all & (LOW | REFUSING));
         flags.put(peer, reported);
         isReported |= reported != 0;
     }

@@ -46,17 +46,10 @@ record LoopWiring<M>(
         Pacing pacing = new Pacing(parts);
         CurrentEngine<M> current = new CurrentEngine<>(parts, formation, demand, pacing, readAhead, restored);
         GroupEntries groupEntries = new GroupEntries(parts, ordering, supplier);
-        Operations operations = new Operations(parts, current, demand, formation.invitations(), groupEntries);
+        ShortPath shortPath = new ShortPath(parts.log().stored().peers());
+        Operations operations =
+                new Operations(parts, current, demand, formation.invitations(), groupEntries, pacing, shortPath);
         return new LoopWiring<>(
-                new ShortPath(parts.log().stored().peers()),
-                current,
-                ordering,
-                groupEntries,
-                operations,
-                pacing,
-                memory,
-                readAhead,
-                formation,
-                supplier);
+                shortPath, current, ordering, groupEntries, operations, pacing, memory, readAhead, formation, supplier);
     }
 }

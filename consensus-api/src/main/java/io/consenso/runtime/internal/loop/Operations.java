@@ -40,13 +40,16 @@ public final class Operations {
     private final LocalRequests requests;
     private final LeadershipTransfer transfer;
     private final CatchUp catchUp;
+    private final Redundancy redundancy;
 
     Operations(
             LoopParts<?> parts,
             CurrentEngine<?> current,
             SnapshotDemand demand,
             Invitations invitations,
-            GroupEntries groupEntries) {
+            GroupEntries groupEntries,
+            Pacing pacing,
+            ShortPath shortPath) {
         this.parts = parts;
         this.current = current;
         this.demand = demand;
@@ -62,6 +65,7 @@ public final class Operations {
         requests = parts.requests();
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, kind);
+        redundancy = new Redundancy(parts, pacing, shortPath, space);
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
@@ -100,6 +104,11 @@ public final class Operations {
     /** Any thread. */
     public CatchUp catchUp() {
         return catchUp;
+    }
+
+    /** Any thread. */
+    public Redundancy redundancy() {
+        return redundancy;
     }
 
     DiskSpace space() {
@@ -154,6 +163,7 @@ public final class Operations {
     void heard(PeerId peer, Envelope envelope) {
         groupEntries.versions().heard(peer, envelope.version());
         transfer.heard(peer);
+        redundancy.heard(peer, envelope);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
             space.heard(peer, envelope.disks().space());
         }
@@ -162,6 +172,7 @@ public final class Operations {
     void disconnected(PeerId peer) {
         groupEntries.versions().disconnected(peer);
         space.disconnected(peer);
+        redundancy.disconnected(peer);
     }
 
     /** Takes the snapshot that the storage needs. Call it after the inputs of a run. */
@@ -181,6 +192,12 @@ public final class Operations {
         catchUp.ask(nowNanos);
     }
 
+    /** Follows a poll, before its messages are sent. */
+    void beforeMessages(Progress progress, long nowNanos) {
+        catchUp.follow(progress);
+        redundancy.follow(progress, catchUp.isReachedBy(progress.commitIndex()), nowNanos);
+    }
+
     /** Completes what a poll has decided. */
     void follow(Progress progress, long nowNanos) {
         parts.requests()
@@ -188,7 +205,6 @@ public final class Operations {
                 .follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, nowNanos);
         changes.follow(progress, nowNanos);
-        catchUp.follow(progress);
     }
 
     /** Fetches the snapshot that the engine needs, if there is space for it. */
@@ -198,6 +214,7 @@ public final class Operations {
 
     /** Does what is due at the end of a run. Returns when the loop must run again. */
     long settle(long nowNanos) {
+        redundancy.settle(current.progress(), nowNanos);
         long checkAt = Math.min(invitations.introduce(nowNanos), catchUp.wakeAt(nowNanos));
         boolean isSteady = isIdle() && !groupEntries.delaysCommands();
         return Math.min(Math.min(checkAt, transfer.wakeAt()), isSteady ? Long.MAX_VALUE : nowNanos + CHECK_NANOS);

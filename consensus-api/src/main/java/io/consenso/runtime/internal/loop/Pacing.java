@@ -59,6 +59,10 @@ final class Pacing {
         return sleep.isAsleep();
     }
 
+    boolean isSilent(PeerId peer) {
+        return sleep.isSilent(peer);
+    }
+
     /** Records a frame other than a stop notice. */
     void onFrame(PeerId from, Envelope envelope, Progress progress, long nowNanos) {
         sleep.onFrame(from, envelope.kind(), progress, nowNanos);

@@ -31,6 +31,7 @@ final class ReadyExecutor<M> {
     private final LoopLane lane;
     private final ShortPath shortPath;
     private final DiskSpace space;
+    private final Redundancy redundancy;
     private final Function<M, Frame> encoding;
     private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
     private final CommitNotices<M> notices;
@@ -50,6 +51,7 @@ final class ReadyExecutor<M> {
         lane = parts.lane();
         shortPath = wiring.shortPath();
         space = wiring.operations().space();
+        redundancy = wiring.operations().redundancy();
         encoding = parts.setup().engine().codec()::encode;
         preparingNow = message -> prepare(message, parts.log().durableCount());
         notices = new CommitNotices<>(parts.setup().engine(), frames);
@@ -87,6 +89,7 @@ final class ReadyExecutor<M> {
         log.stored().peers().follow(ready.progress().role());
         log.stored().raise(parts.apply().version());
         log.stored().identify(parts.context().identity().groupId());
+        operations.beforeMessages(ready.progress(), polledAtNanos);
         return ready;
     }
 
@@ -99,8 +102,9 @@ final class ReadyExecutor<M> {
     }
 
     private FrameSender.Prepared<M> prepare(Ready.Send<M> message, long writeCount) {
+        byte flags = (byte) (space.flags() | redundancy.flagFor(message.to()));
         FrameSender.Prepared<M> frame =
-                frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), space.flags()));
+                frames.prepare(message, encoding, writeCount, Envelope.lastByte(pacing.slowdown(), flags));
         // The next entries may replace a commit notice.
         return protocol.isCommitNotice(message.message()) ? frame : digests.addTo(frame, polledAtNanos);
     }

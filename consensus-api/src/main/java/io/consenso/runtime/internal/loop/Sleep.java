@@ -83,6 +83,11 @@ final class Sleep {
         return isAsleep;
     }
 
+    /** Returns whether the member has sent nothing since this leader asked it to sleep. */
+    boolean isSilent(PeerId peer) {
+        return silent.contains(peer);
+    }
+
     /** Continues the clock of the engine. */
     void end(long nowNanos) {
         if (isAsleep) {

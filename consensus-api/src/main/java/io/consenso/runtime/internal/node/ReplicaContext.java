@@ -29,6 +29,9 @@ public record ReplicaContext(
     /** A leader that stops waits at most this long until another replica leads. */
     public static final long HAND_OVER_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
+    /** A write or a call of the state machine hangs if it takes longer. */
+    public static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
+
     public static ConsensusException.Halted closedFault() {
         return new ConsensusException.Halted("this replica has stopped");
     }

@@ -374,6 +374,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setLive(health.isLive());
         health.problem().ifPresent(report::setProblem);
         replica.advice().ifPresent(report::setAdvice);
+        replica.toleratedFailures().ifPresent(report::setToleratedFailures);
         replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
         return ClientReply.newBuilder().setStatus(report);
     }

@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.proto.CheckReply;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -54,4 +55,6 @@ public interface ServedReplica {
     Health health();
 
     Optional<String> advice();
+
+    OptionalInt toleratedFailures();
 }

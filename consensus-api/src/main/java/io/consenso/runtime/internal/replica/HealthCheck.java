@@ -5,15 +5,11 @@ package io.consenso.runtime.internal.replica;
 import io.consenso.Health;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
 record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
-    /** A write or a call of the state machine hangs if it takes longer. */
-    private static final long HANGING_NANOS = Duration.ofSeconds(2).toNanos();
-
     Health health() {
         Optional<String> end =
                 parts.isClosed() ? Optional.of("closed") : parts.loop.fault().map(cause -> "halted: " + cause);
@@ -35,7 +31,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
 
     private Optional<String> problem() {
         Optional<String> repair = parts.loop.engine().repair();
-        long longAgo = context.host().nanoTime() - HANGING_NANOS;
+        long longAgo = context.host().nanoTime() - ReplicaContext.HANGING_NANOS;
         if (context.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
         } else if (parts.apply.isBusySince(longAgo)) {

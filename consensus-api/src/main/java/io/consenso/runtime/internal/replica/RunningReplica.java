@@ -14,6 +14,7 @@ import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Standing;
 import io.consenso.StateView;
@@ -35,6 +36,7 @@ import io.consenso.runtime.proto.CheckReply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
@@ -228,6 +230,13 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public Optional<String> advice() {
         return advice;
+    }
+
+    @Override
+    public OptionalInt toleratedFailures() {
+        return loop.progress().role() == Role.LEADER
+                ? OptionalInt.of(loop.operations().redundancy().tolerated())
+                : OptionalInt.empty();
     }
 
     public int sessions() {

@@ -21,7 +21,10 @@ public enum Format {
     /** A request in the log closes a session. Below this version, all builds take it for a request to open one. */
     CLOSED_SESSIONS(3, options -> true),
     /** Frames and snapshots contain a digest of the results, and an entry can ask for one of the whole state. */
-    DIGESTS(3, options -> true);
+    DIGESTS(3, options -> true),
+
+    /** A member says in its frames whether it can take part, and executes the calls that another one forwards. */
+    MEMBER_CALLS(3, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;
