@@ -16,7 +16,15 @@ final class PaxosPictures {
     private static final DrawnEngine PAXOS = new DrawnEngine(Paxos.engine(), PaxosPictures::ballot);
     private static final DrawnEngine SMALL_ALPHA =
             new DrawnEngine(Paxos.engine(PaxosOptions.builder().slotsMax(2).build()), PaxosPictures::ballot);
-    private static final String[] HIDDEN = {"Heartbeat", "HeartbeatReply", "Hello", "HelloConfirmed"};
+    private static final String[] HIDDEN = {
+        "Heartbeat",
+        "HeartbeatReply",
+        "Hello",
+        "HelloConfirmed",
+        "ReadIndexRequest",
+        "ReadIndexReply",
+        "ReadIndexRefused"
+    };
 
     private PaxosPictures() {}
 

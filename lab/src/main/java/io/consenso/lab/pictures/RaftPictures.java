@@ -12,7 +12,15 @@ import java.util.concurrent.CompletableFuture;
 /** The pictures of docs/raft-in-pictures.md. */
 final class RaftPictures {
     private static final DrawnEngine RAFT = new DrawnEngine(Raft.engine(), Long::toString);
-    private static final String[] HIDDEN = {"Heartbeat", "HeartbeatReply", "Hello", "HelloConfirmed"};
+    private static final String[] HIDDEN = {
+        "Heartbeat",
+        "HeartbeatReply",
+        "Hello",
+        "HelloConfirmed",
+        "ReadIndexRequest",
+        "ReadIndexReply",
+        "ReadIndexRefused"
+    };
 
     private RaftPictures() {}
 
