@@ -6,14 +6,11 @@ import com.google.protobuf.ByteString;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
-import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.BackupWriter;
-import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.CheckReply;
@@ -28,17 +25,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like
  * those of {@link io.consenso.runtime.Replica}, and may take up to ten minutes while the leader confirms that it works
  * on them. If it is silent for the request timeout, they fail with {@code OutcomeUnknown}. With TLS, all operations
- * except those that read the status need the certificate of an administrator. Thread-safe.
+ * except those that read the status need the certificate of an administrator.
+ *
+ * <p>It is enough to reach one member. After half a second, that one forwards the calls for the leader and for the other
+ * members, if both have version 3 of the library. Thread-safe.
  */
 public final class Admin {
     private static final int CHUNK_BYTES_MIN = 16 << 10;
     private static final int CHUNK_BYTES_FIRST = 128 << 10;
     private static final int CHUNK_BYTES_MAX = 1 << 20;
+    private static final Detour ANY_PROCESS = new Detour(Routes::any, Routes::first, Optional.empty());
+
+    /** Any replica can wait until it has all acknowledged commands. */
+    private static final Detour LEADER_OR_READY = new Detour(Routes::leader, Routes::ready, Optional.empty());
 
     private final Client client;
     private final Duration timeout;
@@ -48,41 +53,41 @@ public final class Admin {
         this.timeout = timeout;
     }
 
-    /** Returns the state of the leader, or of another member while no leader is known. */
+    /**
+     * Returns the state of the leader, or of another member while the client reaches no leader. If no member answers, returns
+     * that of a replica that waits to become one.
+     */
     public CompletableFuture<MemberStatus> status() {
-        return status(Routes::any, timeout);
+        return status(ANY_PROCESS, timeout);
     }
 
     /** Returns the state of a member. Fails with {@code NotLeader} if it does not answer within this time. */
     public CompletableFuture<MemberStatus> status(PeerId member, Duration within) {
-        return status(routes -> routes.member(member), within);
+        return status(Detour.to(member), within);
+    }
+
+    /** Returns the state of a member, and all else that it reports. Fails like {@link #status(PeerId, Duration)}. */
+    public CompletableFuture<MemberDetails> details(PeerId member, Duration within) {
+        return report(Detour.to(member), within, MemberDetails::of);
     }
 
     private CompletableFuture<MemberStatus> status(Calls.Target target, Duration within) {
-        return client.call(ClientRequest.newBuilder().setStatus(true), target, within, answer -> {
-            MemberReport report = answer.reply().getStatus();
-            return new MemberStatus(
-                    PeerId.of(report.getSelf()),
-                    ForeignText.line(report.getEngine()),
-                    Role.valueOf(report.getRole()),
-                    report.getEpoch(),
-                    report.getCommitIndex(),
-                    report.getAppliedIndex(),
-                    report.getSnapshotIndex(),
-                    MembershipCodec.decode(report.getMembership()),
-                    new Health(
-                            report.getLive(),
-                            report.hasProblem()
-                                    ? Optional.of(ForeignText.line(report.getProblem()))
-                                    : Optional.empty()));
-        });
+        return report(target, within, report -> MemberDetails.of(report).status());
+    }
+
+    private <T> CompletableFuture<T> report(Calls.Target target, Duration within, Function<MemberReport, T> decode) {
+        return client.call(
+                ClientRequest.newBuilder().setStatus(true),
+                target,
+                within,
+                answer -> decode.apply(answer.reply().getStatus()));
     }
 
     /** Returns the ids of the group and of its history, according to the leader. Empty if it has an older build. */
     public CompletableFuture<Optional<GroupIdentity>> identity() {
         return client.call(
                 ClientRequest.newBuilder().setStatus(true),
-                Routes::leader,
+                Detour.TO_LEADER,
                 timeout,
                 answer -> Optional.of(answer.reply())
                         .filter(ClientReply::hasIdentity)
@@ -91,7 +96,7 @@ public final class Admin {
 
     /** Returns the members that the leader knows. */
     public CompletableFuture<Membership> members() {
-        CompletableFuture<MemberStatus> status = status(Routes::leader, timeout);
+        CompletableFuture<MemberStatus> status = status(Detour.TO_LEADER, timeout);
         CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
         var unused = members.whenComplete((known, failure) -> status.cancel(false));
         return members;
@@ -117,7 +122,7 @@ public final class Admin {
     private CompletableFuture<Membership> change(ClientRequest.Builder request) {
         return client.call(
                 request,
-                Routes::leader,
+                Detour.TO_LEADER,
                 timeout,
                 answer -> MembershipCodec.decode(answer.reply().getValue()));
     }
@@ -129,18 +134,14 @@ public final class Admin {
 
     /** Hands leadership over. The future completes with this voter when it leads. */
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
-        return client.call(ClientRequest.newBuilder().setTransferTo(to.value()), Routes::leader, timeout, answer -> to);
+        return client.call(
+                ClientRequest.newBuilder().setTransferTo(to.value()), Detour.TO_LEADER, timeout, answer -> to);
     }
 
     /** Returns the members that this member knows to differ from the group. */
     public CompletableFuture<List<Divergence>> divergences(PeerId member) {
-        return client.call(
-                ClientRequest.newBuilder().setStatus(true),
-                routes -> routes.member(member),
-                timeout,
-                answer -> answer.reply().getStatus().getDivergencesList().stream()
-                        .map(DivergenceCodec::decode)
-                        .toList());
+        return report(
+                Detour.to(member), timeout, report -> MemberDetails.of(report).divergences());
     }
 
     /**
@@ -150,27 +151,26 @@ public final class Admin {
     public CompletableFuture<Long> check() {
         return client.call(
                 ClientRequest.newBuilder().setCheck(true),
-                Routes::leader,
+                Detour.TO_LEADER,
                 timeout,
                 answer -> answer.reply().getCheck().getIndex());
     }
 
     /** Returns how far a member is with the check at this entry. Ask again until it has a digest or a problem. */
     public CompletableFuture<StateDigest> checked(PeerId member, long index) {
-        return client.call(
-                ClientRequest.newBuilder().setChecked(index), routes -> routes.member(member), timeout, answer -> {
-                    CheckReply reply = answer.reply().getCheck();
-                    return new StateDigest(
-                            reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
-                            reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
-                });
+        return client.call(ClientRequest.newBuilder().setChecked(index), Detour.to(member), timeout, answer -> {
+            CheckReply reply = answer.reply().getCheck();
+            return new StateDigest(
+                    reply.hasDigest() ? Optional.of(ForeignText.line(reply.getDigest())) : Optional.empty(),
+                    reply.hasProblem() ? Optional.of(ForeignText.line(reply.getProblem())) : Optional.empty());
+        });
     }
 
     /** Takes a snapshot on a member. Returns the index of the last entry in it. */
     public CompletableFuture<Long> checkpoint(PeerId member) {
         return client.call(
                 ClientRequest.newBuilder().setCheckpoint(false),
-                routes -> routes.member(member),
+                Detour.to(member),
                 timeout,
                 answer -> answer.reply().getChunk().getIndex());
     }
@@ -183,7 +183,7 @@ public final class Admin {
     public CompletableFuture<Backup> backup(OutputStream out) {
         CompletableFuture<Backup> done = new CompletableFuture<>();
         CompletableFuture<Calls.Answer> taken =
-                client.call(ClientRequest.newBuilder().setCheckpoint(true), Routes::leader, timeout, answer -> answer);
+                client.call(ClientRequest.newBuilder().setCheckpoint(true), LEADER_OR_READY, timeout, answer -> answer);
         continueWith(taken, done, answer -> new Download(answer, out, done).next());
         // As with members(), handlers of the result get a failure inside a CompletionException.
         CompletableFuture<Backup> result = done.copy();

@@ -67,6 +67,12 @@ final class Calls {
         /** Whether the replica has answered that it cannot execute the request now. */
         private boolean isDeclined;
 
+        /** Since when only the substitute of a {@link Detour} answers. */
+        private OptionalLong detourSinceNanos = OptionalLong.empty();
+
+        /** Why a replica could not forward the request. */
+        private Optional<String> notForwarded = Optional.empty();
+
         Call(
                 ClientRequest.Builder request,
                 Target target,
@@ -139,7 +145,7 @@ final class Calls {
             if (call.future.isDone()) {
                 open.remove(call.request.getId());
             } else if (call.isLate(nowNanos)) {
-                giveUp(call, routes.unanswered());
+                giveUp(call, call.notForwarded.map(this::notLeader).orElseGet(routes::unanswered));
             } else if (route(call, nowNanos) && call.backoff.tryNow(nowNanos)) {
                 if (call.isDeclined) {
                     send(call, nowNanos);
@@ -156,7 +162,7 @@ final class Calls {
     /** Sends the request if it has a new target. Returns whether the target has got it before. */
     private boolean route(Call call, long nowNanos) {
         Optional<PeerId> before = call.sentTo;
-        call.sentTo = call.mayHaveChanged() ? before : call.target.in(routes);
+        call.sentTo = call.mayHaveChanged() ? before : select(call, nowNanos);
         if (call.sentTo.isEmpty()) {
             routes.search(nowNanos);
         } else if (!call.sentTo.equals(before)) {
@@ -164,6 +170,22 @@ final class Calls {
             send(call, nowNanos);
         }
         return call.sentTo.isPresent() && call.sentTo.equals(before);
+    }
+
+    /** Returns the peer for the request, and notes in it where that peer must forward it. */
+    private Optional<PeerId> select(Call call, long nowNanos) {
+        Optional<PeerId> direct = call.target.in(routes);
+        call.request.clearForwardTo();
+        if (direct.isPresent()
+                || !(call.target instanceof Detour detour)
+                || detour.substitute().in(routes).isEmpty()) {
+            call.detourSinceNanos = OptionalLong.empty();
+            return direct;
+        }
+        long since = call.detourSinceNanos.orElse(nowNanos);
+        call.detourSinceNanos = OptionalLong.of(since);
+        detour.forwardTo().ifPresent(call.request::setForwardTo);
+        return nowNanos - since >= Detour.AFTER_NANOS ? detour.substitute().in(routes) : Optional.empty();
     }
 
     private void send(Call call, long nowNanos) {
@@ -217,6 +239,8 @@ final class Calls {
             return;
         } else if (isRepeatedAfter(reply.getFailure(), call)) {
             call.isDeclined |= call.sentTo.equals(Optional.of(from));
+            call.notForwarded = Optional.of(ForeignText.line(reply.getFailure().getMessage()))
+                    .filter(reason -> call.request.hasForwardTo());
             return;
         }
         PeerId member = routes.nameOf(from);
@@ -251,8 +275,7 @@ final class Calls {
             return new ConsensusException.Overloaded(message);
         }
         return switch (failure.getKind()) {
-            case UNAVAILABLE ->
-                new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
+            case UNAVAILABLE -> notLeader(message);
             case REFUSED ->
                 call.request.hasFeed()
                         ? new ConsensusException.NotSupported("the member has no change feed: " + message)
@@ -261,6 +284,10 @@ final class Calls {
             case TOO_LARGE -> new ConsensusException.TooLarge(message);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);
         };
+    }
+
+    private ConsensusException notLeader(String message) {
+        return new ConsensusException.NotLeader(message, routes.leader().map(routes::nameOf));
     }
 
     void disconnected(PeerId peer) {

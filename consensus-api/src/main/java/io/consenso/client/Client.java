@@ -16,6 +16,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.CloseWait;
+import io.consenso.runtime.internal.remote.GroupDirectory;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
@@ -25,6 +26,7 @@ import io.consenso.spi.ProtobufVersion;
 import io.consenso.spi.Transport;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -125,6 +127,21 @@ public final class Client implements GroupCalls, AutoCloseable {
             throw e;
         }
         return client;
+    }
+
+    /**
+     * Returns the names of the groups that serve clients on the first node that answers. Fails with {@link
+     * ConsensusException.NotLeader} if none answers within the request timeout. A node with an older build does not.
+     *
+     * @throws IllegalStateException if another such call is in progress on the transport
+     */
+    public static CompletableFuture<SortedSet<String>> groups(Transport transport, ClientOptions options) {
+        return groups(transport, options, Host.system());
+    }
+
+    /** Does the same as {@link #groups(Transport, ClientOptions)} with this source of time, randomness and threads. */
+    public static CompletableFuture<SortedSet<String>> groups(Transport transport, ClientOptions options, Host host) {
+        return new GroupListing(open(transport, GroupDirectory.NAME, options, host), options.requestTimeout()).begin();
     }
 
     /**

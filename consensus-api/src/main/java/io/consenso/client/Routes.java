@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.remote.GroupDirectory;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
@@ -81,8 +82,25 @@ final class Routes {
 
     /** Returns the leader, or another replica with a state machine. */
     Optional<PeerId> any() {
-        return leader.or(() -> find(location -> location.getReady() && location.getHasState()))
-                .or(() -> mayUseAnyReplica() ? find(Location::getHasState) : Optional.empty());
+        return leader.or(this::ready).or(() -> mayUseAnyReplica() ? find(Location::getHasState) : Optional.empty());
+    }
+
+    /** Returns any process that answers, even if it is no member. */
+    Optional<PeerId> first() {
+        return find(location -> true);
+    }
+
+    /** Returns a replica that is ready and has a state machine. */
+    Optional<PeerId> ready() {
+        return find(location -> location.getReady() && location.getHasState());
+    }
+
+    Optional<PeerId> forwarderToLeader() {
+        return find(location -> location.getForwards() && location.getKnowsLeader());
+    }
+
+    Optional<PeerId> forwarder() {
+        return forwarderToLeader().or(() -> find(Location::getForwards));
     }
 
     /** A replica without a leader may be left from an earlier history, so a new client first looks for a leader. */
@@ -232,9 +250,15 @@ final class Routes {
         return replaced().orElseGet(this::unreachable);
     }
 
+    private String silence() {
+        return group.equals(GroupDirectory.NAME)
+                ? "no node lists its groups, which an older build cannot do"
+                : "no member of group '" + group + "' answers";
+    }
+
     private ConsensusException unreachable() {
         String reason = answers.isEmpty()
-                ? "no member of group '" + group + "' answers; check the addresses, the names, TLS and servesClients"
+                ? silence() + "; check the addresses, the names, TLS and servesClients"
                 : leader.isEmpty()
                         ? "group '" + group + "' has no leader that this client can reach"
                         : "no answer before the deadline";

@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.LogLane;
 import io.consenso.runtime.internal.node.NodeResources;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.remote.GroupDirectory;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.ProtobufVersion;
@@ -44,6 +45,10 @@ public final class Node implements AutoCloseable {
 
     private final NodeResources resources;
     private final Closeable shared;
+    private final GroupDirectory directory;
+
+    /** Whether the transport may have groups of which this node knows nothing. */
+    private final boolean isBorrowing;
 
     /** The groups in use, with their replica once it has started. Guarded by this, like the fields below. */
     private final Map<String, Optional<Replica>> groups = new LinkedHashMap<>();
@@ -51,16 +56,17 @@ public final class Node implements AutoCloseable {
     private boolean closing;
     private boolean replicasClosed;
 
-    private Node(NodeResources resources, Closeable shared) {
+    private Node(NodeResources resources, boolean isBorrowing, Closeable shared) {
+        this.isBorrowing = isBorrowing;
+        replicasClosed = isBorrowing;
         this.resources = resources;
         this.shared = shared;
+        directory = new GroupDirectory(resources);
     }
 
     /** Returns a node for one replica. It closes nothing but {@code loan}, when that replica has ended. */
     static Node borrowing(NodeResources resources, Closeable loan) {
-        Node node = new Node(resources, loan);
-        node.replicasClosed = true;
-        return node;
+        return new Node(resources, true, loan);
     }
 
     /**
@@ -93,12 +99,13 @@ public final class Node implements AutoCloseable {
             PeerId self = transport.self();
             Storage opened = storage.open(self);
             LogLane log = new LogLane(opened, host);
-            Node node = new Node(NodeResources.of(new AddressBook(self, transport), opened, host, log, budget), () -> {
-                try (opened) {
-                    transport.close();
-                    log.close();
-                }
-            });
+            Node node = new Node(
+                    NodeResources.of(new AddressBook(self, transport), opened, host, log, budget), false, () -> {
+                        try (opened) {
+                            transport.close();
+                            log.close();
+                        }
+                    });
             opened.onSnapshotNeeded(node::snapshotNeeded);
             return node;
         } catch (Throwable t) {
@@ -232,6 +239,9 @@ public final class Node implements AutoCloseable {
 
     /** Closes the replica if the node was closed while it started. */
     void started(String group, Replica replica) {
+        if (replica.servesClients() && !isBorrowing) {
+            directory.add(group);
+        }
         synchronized (this) {
             groups.put(group, Optional.of(replica));
             if (!closing) {
@@ -242,6 +252,7 @@ public final class Node implements AutoCloseable {
     }
 
     void release(String group) {
+        directory.remove(group);
         resources.addresses().forget(group);
         resources.log().forget(group);
         synchronized (this) {

@@ -186,8 +186,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Hands leadership over to another voter. Call it on the leader. The future completes when {@code to} leads, and at
-     * once if it already does. Commands wait meanwhile, usually for a few round trips.
+     * Hands leadership over to another voter. Call it on the leader, or use {@link #admin}. The future completes when
+     * {@code to} leads, and at once if it already does. Commands wait meanwhile, usually for a few round trips.
      *
      * <p>If {@code to} cannot take over, the future fails with {@link ConsensusException.NotLeader}, and this replica
      * goes on as leader. The message contains the reason, and {@link ConsensusException.NotLeader#leader()} tells which
@@ -199,8 +199,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Changes the members of the group: any number of them at once. Call it on the leader, with a membership that is
-     * derived from the current one:
+     * Changes the members of the group: any number of them at once. Call it on the leader, or use {@link #admin}.
+     * Derive the membership from the current one:
      *
      * <pre>{@code
      * Membership now = replica.status().membership();
@@ -244,6 +244,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
         return running.replaceStorage(peer);
+    }
+
+    /** Returns calls that change the members and the leader, and that also work if this replica does not lead. */
+    public ReplicaAdmin admin() {
+        return new ReplicaAdmin(running);
     }
 
     /** Returns the state of this replica. This is cheap. */
@@ -362,6 +367,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
         if (running.close(handOverUntilNanos, wait)) {
             node.release(group);
         }
+    }
+
+    boolean servesClients() {
+        return running.servesClients();
     }
 
     /** Starts to hand leadership over. {@link #close()} then waits for the result. */

@@ -8,7 +8,6 @@ import io.consenso.PeerId;
 import io.consenso.cli.MemberText;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -43,10 +42,7 @@ final class Administration {
                         now -> now.without(removed),
                         isForced(request) ? backend.forceMembership() : backend.changeMembership());
             }
-            case REPLACEDISK -> {
-                PeerId returning = peer(request, 1);
-                yield changed(() -> backend.replaceStorage().apply(returning));
-            }
+            case REPLACEDISK -> changed(backend.replaceStorage().apply(peer(request, 1)));
             default -> throw new IllegalArgumentException("not for the operator: " + verb);
         };
     }
@@ -63,17 +59,18 @@ final class Administration {
     }
 
     private CompletableFuture<Reply> change(
-            UnaryOperator<Membership> change, Function<Membership, CompletableFuture<Membership>> submit)
-            throws Refusal {
-        return changed(() -> submit.apply(change.apply(backend.status().get().membership())));
+            UnaryOperator<Membership> change, Function<Membership, CompletableFuture<Membership>> submit) {
+        return backend.members().get().thenCompose(now -> {
+            try {
+                return changed(submit.apply(change.apply(now)));
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.completedFuture(Refusal.of(e).reply());
+            }
+        });
     }
 
-    private static CompletableFuture<Reply> changed(Supplier<CompletableFuture<Membership>> call) throws Refusal {
-        try {
-            return call.get().thenApply(members -> Reply.bulk(describe(members)));
-        } catch (IllegalArgumentException e) {
-            throw Refusal.of(e);
-        }
+    private static CompletableFuture<Reply> changed(CompletableFuture<Membership> call) {
+        return call.thenApply(members -> Reply.bulk(describe(members)));
     }
 
     private static PeerId peer(Request request, int word) throws Refusal {

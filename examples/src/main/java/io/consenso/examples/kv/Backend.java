@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaAdmin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param longestValueBytes returns a length that no stored value exceeds
  * @param batch runs an action and sends the commands and queries that it submits together
  * @param status returns the status of the replica
+ * @param members returns the members that the leader knows
  * @param transfer hands leadership over to another replica
  * @param changeMembership changes the members of the cluster
  * @param forceMembership does the same although too few of the new voters answer
@@ -36,11 +38,39 @@ record Backend(
         LongSupplier longestValueBytes,
         Consumer<Runnable> batch,
         Supplier<Status> status,
-        Function<PeerId, CompletableFuture<Void>> transfer,
+        Supplier<CompletableFuture<Membership>> members,
+        Function<PeerId, CompletableFuture<?>> transfer,
         Function<Membership, CompletableFuture<Membership>> changeMembership,
         Function<Membership, CompletableFuture<Membership>> forceMembership,
         Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
+    /** Creates a backend that takes the members from its own status. */
+    Backend(
+            String nodeId,
+            BiFunction<Bytes, Integer, CompletableFuture<Bytes>> propose,
+            BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
+            LongSupplier longestValueBytes,
+            Consumer<Runnable> batch,
+            Supplier<Status> status,
+            Function<PeerId, CompletableFuture<?>> transfer,
+            Function<Membership, CompletableFuture<Membership>> changeMembership,
+            Function<Membership, CompletableFuture<Membership>> forceMembership,
+            Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
+        this(
+                nodeId,
+                propose,
+                query,
+                longestValueBytes,
+                batch,
+                status,
+                () -> CompletableFuture.completedFuture(status.get().membership()),
+                transfer,
+                changeMembership,
+                forceMembership,
+                replaceStorage);
+    }
+
     static Backend of(Replica replica, KvStore store) {
+        ReplicaAdmin admin = replica.admin();
         return new Backend(
                 replica.node().self().value(),
                 replica::propose,
@@ -48,9 +78,10 @@ record Backend(
                 store::longestValueBytes,
                 replica::batch,
                 replica::status,
-                replica::transferLeadership,
-                replica::changeMembership,
-                replica::forceMembership,
-                replica::replaceStorage);
+                admin::members,
+                admin::transferLeadership,
+                admin::changeMembership,
+                admin::forceMembership,
+                admin::replaceStorage);
     }
 }

@@ -24,10 +24,7 @@ abstract class OperatorCommand implements Callable<Integer> {
     /** A new member needs the data first. */
     private static final int CHANGE_MILLIS = 600_000;
 
-    @Option(
-            names = "--at",
-            required = true,
-            description = "The node to ask, for a change the current leader: host:port.")
+    @Option(names = "--at", required = true, description = "Any node of the cluster: host:port.")
     private InetSocketAddress at;
 
     /** Sends the command and returns the reply. */
@@ -55,7 +52,7 @@ abstract class OperatorCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException {
-            send(CONNECT_MILLIS, Verb.TRANSFER, to);
+            send(CHANGE_MILLIS, Verb.TRANSFER, to);
             System.out.println(to + " leads");
             return 0;
         }

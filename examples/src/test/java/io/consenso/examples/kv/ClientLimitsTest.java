@@ -56,6 +56,7 @@ class ClientLimitsTest {
             null,
             null,
             null,
+            null,
             null);
 
     private final class Client extends ChannelOutboundHandlerAdapter {

@@ -44,6 +44,7 @@ final class FakeReplica implements AutoCloseable {
                 store::longestValueBytes,
                 Runnable::run,
                 this::status,
+                () -> CompletableFuture.completedFuture(status().membership()),
                 FakeReplica::transfer,
                 CompletableFuture::completedFuture,
                 CompletableFuture::completedFuture,

@@ -8,39 +8,27 @@ import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
-import io.consenso.Health;
-import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
-import io.consenso.SnapshotMeta;
-import io.consenso.Status;
-import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.loop.Ordering;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.CommandsFrame;
-import io.consenso.runtime.internal.wire.DivergenceCodec;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.AwaitedCalls;
-import io.consenso.runtime.proto.ChangeRequest;
-import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientCommands;
-import io.consenso.runtime.proto.ClientFailure;
 import io.consenso.runtime.proto.ClientQuery;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.Location;
-import io.consenso.runtime.proto.MemberReport;
 import io.consenso.runtime.proto.OpenSession;
-import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
@@ -50,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers the requests of remote clients for one replica. Runs on the threads of the transport and never blocks. */
@@ -70,6 +57,8 @@ public final class ClientServer implements Transport.Receiver {
     private final RemoteCalls calls;
     private final AnswerRoom room;
     private final RemoteFeed feed;
+    private final AdminCalls admin;
+    private final MemberCalls members;
     private final long requestBytesMax;
 
     /** Since when the commands of a client have found no room. */
@@ -80,12 +69,15 @@ public final class ClientServer implements Transport.Receiver {
             ServedReplica replica,
             ReplicaLoop<?> loop,
             RemoteSessions sessions,
-            SnapshotServer snapshots) {
+            SnapshotServer snapshots,
+            MemberCalls members) {
         this.context = context;
         this.replica = replica;
         this.loop = loop;
         this.sessions = sessions;
         this.snapshots = snapshots;
+        this.members = members;
+        admin = new AdminCalls(context, replica);
         ReplicaOptions options = context.options();
         memory = context.node().clientMemory().openGroup();
         calls = new RemoteCalls(context, sessions, memory);
@@ -169,7 +161,7 @@ public final class ClientServer implements Transport.Receiver {
                         from,
                         request,
                         frameBytes,
-                        () -> execute(from, frame).exceptionally(failure -> failure(failure, request)));
+                        () -> execute(from, frame).exceptionally(failure -> AdminCalls.failure(failure, request)));
         }
     }
 
@@ -214,6 +206,8 @@ public final class ClientServer implements Transport.Receiver {
                 .setAwaited(AwaitedCalls.newBuilder().addAllMissing(missing))
                 .setLeads(progress.role() == Role.LEADER)
                 .setEpoch(progress.epoch())
+                .setForwards(true)
+                .setKnowsLeader(progress.leader().isPresent())
                 .setNoSpace(loop.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS
@@ -283,7 +277,7 @@ public final class ClientServer implements Transport.Receiver {
                     replica.query(frame.query(), mode(request.getQuery()), () -> room.requireForQuery(client))
                             .thenApply(value -> answer(client, value));
                 case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
-                case STATUS -> CompletableFuture.completedFuture(status());
+                case STATUS -> request.hasForwardTo() ? members.forward(request) : admin.execute(request);
                 default -> administer(client, request);
             };
         } catch (RuntimeException e) {
@@ -294,28 +288,12 @@ public final class ClientServer implements Transport.Receiver {
     private CompletableFuture<ClientReply.Builder> administer(PeerId client, ClientRequest request) {
         if (!context.transport().mayAdminister(client)) {
             throw new IllegalArgumentException("this client has no certificate of an administrator");
-        }
-        if (RemoteCalls.needsLeader(request) && !leads()) {
+        } else if (request.hasForwardTo()) {
+            return members.forward(request);
+        } else if (RemoteCalls.needsLeader(request) && !leads()) {
             return CompletableFuture.completedFuture(location());
         }
-        return switch (request.getRequestCase()) {
-            case CHANGE -> change(request.getChange()).thenApply(ClientServer::members);
-            case REPLACE_STORAGE ->
-                replica.replaceStorage(PeerId.of(request.getReplaceStorage())).thenApply(ClientServer::members);
-            case TRANSFER_TO ->
-                replica.transferLeadership(PeerId.of(request.getTransferTo()))
-                        .thenApply(done -> ClientReply.newBuilder());
-            case CHECKPOINT -> checkpoint(request.getCheckpoint());
-            case CHECK ->
-                replica.check()
-                        .thenApply(index -> ClientReply.newBuilder()
-                                .setCheck(CheckReply.newBuilder().setIndex(index)));
-            case CHECKED ->
-                CompletableFuture.completedFuture(
-                        ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
-            case READ_SNAPSHOT -> read(client, request.getReadSnapshot());
-            default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
-        };
+        return request.hasReadSnapshot() ? read(client, request.getReadSnapshot()) : admin.execute(request);
     }
 
     private static ReadMode mode(ClientQuery query) {
@@ -329,19 +307,6 @@ public final class ClientServer implements Transport.Receiver {
             case LEASE -> ReadMode.LEASE;
             case MODE_NOT_SET -> ReadMode.LINEARIZABLE;
         };
-    }
-
-    private CompletableFuture<Membership> change(ChangeRequest change) {
-        Membership requested = MembershipCodec.decode(change.getMembership());
-        return replica.changeMembership(requested, change.getForced());
-    }
-
-    private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
-        CompletableFuture<SnapshotMeta> taken = isLinearizable
-                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
-                : replica.checkpoint();
-        return taken.thenApply(meta -> ClientReply.newBuilder()
-                .setChunk(SnapshotChunk.newBuilder().setIndex(meta.index()).setEpoch(meta.epoch())));
     }
 
     private CompletableFuture<ClientReply.Builder> read(PeerId client, SnapshotRequest request) {
@@ -359,30 +324,6 @@ public final class ClientServer implements Transport.Receiver {
         return part;
     }
 
-    private ClientReply.Builder status() {
-        Status status = replica.status();
-        Health health = replica.health();
-        MemberReport.Builder report = MemberReport.newBuilder()
-                .setSelf(context.self().value())
-                .setEngine(status.engine())
-                .setRole(status.role().name())
-                .setEpoch(status.epoch())
-                .setCommitIndex(status.commitIndex())
-                .setAppliedIndex(status.appliedIndex())
-                .setSnapshotIndex(status.snapshotIndex())
-                .setMembership(MembershipCodec.toByteString(status.membership()))
-                .setLive(health.isLive());
-        health.problem().ifPresent(report::setProblem);
-        replica.advice().ifPresent(report::setAdvice);
-        replica.toleratedFailures().ifPresent(report::setToleratedFailures);
-        replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
-        return ClientReply.newBuilder().setStatus(report);
-    }
-
-    private static ClientReply.Builder members(Membership members) {
-        return ClientReply.newBuilder().setValue(MembershipCodec.toByteString(members));
-    }
-
     /** If only the queue of this client is full, it repeats the query when it has read the earlier answers. */
     private ClientReply.Builder answer(PeerId client, Bytes value) {
         if (sessions.fitsFrame(value)) {
@@ -396,32 +337,5 @@ public final class ClientServer implements Transport.Receiver {
             throw new ConsensusException.TooLarge("the answer has " + value.length() + " bytes, more than a frame");
         }
         return ClientReply.newBuilder().setValue(UnsafeByteOperations.unsafeWrap(value.asByteBuffer()));
-    }
-
-    private static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof AnswerRoom.Missing missing) {
-            return RemoteCalls.refusal(missing.isOverloaded());
-        }
-        String message = cause instanceof ConsensusException
-                ? String.valueOf(cause.getMessage())
-                : ForeignText.line(cause.toString());
-        return ClientReply.newBuilder()
-                .setFailure(
-                        ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));
-    }
-
-    private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {
-        if (cause instanceof ConsensusException.ChangeRefused || cause instanceof ConsensusException.NotSupported) {
-            return ClientFailure.Kind.REFUSED;
-        } else if (cause instanceof ConsensusException.TooLarge) {
-            return ClientFailure.Kind.TOO_LARGE;
-        } else if (!(cause instanceof ConsensusException) || cause instanceof ConsensusException.Rejected) {
-            return ClientFailure.Kind.REJECTED;
-        }
-        // A replica that stops may have begun the change.
-        boolean isUnknown = RemoteCalls.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
-        return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
     }
 }

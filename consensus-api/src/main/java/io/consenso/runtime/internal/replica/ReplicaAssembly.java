@@ -27,6 +27,7 @@ import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ClientServer;
+import io.consenso.runtime.internal.remote.MemberCalls;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
@@ -67,6 +68,7 @@ final class ReplicaAssembly {
     private final LoopLane lane;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Optional<ClientServer> clients = Optional.empty();
+    private volatile Optional<MemberCalls> calls = Optional.empty();
 
     /** Restores the newest snapshot and creates the parts. They are idle until {@link #start}. */
     ReplicaAssembly(ReplicaContext context, GroupSetup<?> setup, ReplicationStyle replication) throws IOException {
@@ -150,13 +152,21 @@ final class ReplicaAssembly {
     private void connect(ServedReplica served) {
         context.host().started(loop.end()::halt);
         context.transport().subscribe(context.group(), loop.router());
+        MemberCalls members = new MemberCalls(context, served, loop);
+        calls = Optional.of(members);
+        members.start();
         clients = context.options().servesClients()
-                ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server()))
+                ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server(), members))
                 : Optional.empty();
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
         lane.wake();
         apply.start();
         snapshots.start();
+    }
+
+    /** Call it after {@link #start}. */
+    MemberCalls calls() {
+        return calls.orElseThrow();
     }
 
     CompletableFuture<SnapshotMeta> checkpoint() {
@@ -181,6 +191,7 @@ final class ReplicaAssembly {
         loop.end().close();
         apply.close();
         snapshots.close();
+        calls.ifPresent(MemberCalls::close);
         clients.ifPresent(ClientServer::close);
         context.node().log().awaitWritten();
         subscriptions.ifPresent(open -> open.close(ReplicaContext.closedFault(), wait));

@@ -33,6 +33,8 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.proto.CheckReply;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -175,6 +177,15 @@ public final class RunningReplica implements ServedReplica {
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
         return new StorageReplacement(this::changeMembership, peer).begin(status().membership());
+    }
+
+    /** Executes an administrative request on the leader. */
+    public CompletableFuture<ClientReply.Builder> onLeader(ClientRequest request) {
+        return parts.calls().forward(request);
+    }
+
+    public boolean servesClients() {
+        return context.options().servesClients();
     }
 
     @Override

@@ -1,0 +1,70 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.client;
+
+import io.consenso.Divergence;
+import io.consenso.ForeignText;
+import io.consenso.Health;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.proto.MemberReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** All that a member has reported about itself and its group. With an older build, only the status has a value. */
+public final class MemberDetails {
+    private final MemberStatus status;
+    private final Optional<String> advice;
+    private final OptionalInt toleratedFailures;
+    private final List<Divergence> divergences;
+
+    private MemberDetails(MemberReport report) {
+        status = new MemberStatus(
+                PeerId.of(report.getSelf()),
+                ForeignText.line(report.getEngine()),
+                Role.valueOf(report.getRole()),
+                report.getEpoch(),
+                report.getCommitIndex(),
+                report.getAppliedIndex(),
+                report.getSnapshotIndex(),
+                MembershipCodec.decode(report.getMembership()),
+                new Health(report.getLive(), line(report.hasProblem(), report.getProblem())));
+        advice = line(report.hasAdvice(), report.getAdvice());
+        toleratedFailures =
+                report.hasToleratedFailures() ? OptionalInt.of(report.getToleratedFailures()) : OptionalInt.empty();
+        divergences = report.getDivergencesList().stream()
+                .map(DivergenceCodec::decode)
+                .toList();
+    }
+
+    static MemberDetails of(MemberReport report) {
+        return new MemberDetails(report);
+    }
+
+    private static Optional<String> line(boolean isPresent, String text) {
+        return isPresent ? Optional.of(ForeignText.line(text)) : Optional.empty();
+    }
+
+    /** Returns the role, the log positions and the health. */
+    public MemberStatus status() {
+        return status;
+    }
+
+    /** Returns {@link io.consenso.runtime.Replica#advice}: what the autopilot waits for. */
+    public Optional<String> advice() {
+        return advice;
+    }
+
+    /** Returns {@link io.consenso.runtime.Replica#toleratedFailures}, which only the leader knows. */
+    public OptionalInt toleratedFailures() {
+        return toleratedFailures;
+    }
+
+    /** Returns the members that this one knows to differ from the group. */
+    public List<Divergence> divergences() {
+        return divergences;
+    }
+}

@@ -1,0 +1,100 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.MappedFuture;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.replica.RunningReplica;
+import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.ClientFailure;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Changes a group through any of its members, which forwards each call to the leader. Get it from {@link Replica#admin}.
+ *
+ * <pre>{@code
+ * ReplicaAdmin admin = replica.admin();
+ * admin.changeMembership(admin.members().get().withVoter(d, "host:port")).get();
+ * }</pre>
+ *
+ * <p>The leader executes a call at most once. Calls behave and fail like those of {@link Replica} on the leader. They also
+ * fail with {@link ConsensusException.NotLeader} if no leader takes them within the request timeout, and at once if the
+ * leader has a version of the library below 3. They fail with {@link ConsensusException.OutcomeUnknown} if the leader has
+ * taken them, and then restarts or is silent for the request timeout. A call whose future is cancelled continues.
+ *
+ * <p>Thread-safe.
+ */
+public final class ReplicaAdmin {
+    private final RunningReplica running;
+
+    ReplicaAdmin(RunningReplica running) {
+        this.running = running;
+    }
+
+    /** Returns the members that the leader knows. Those in {@link Replica#status} of a follower may be older. */
+    public CompletableFuture<Membership> members() {
+        return call(
+                ClientRequest.newBuilder().setStatus(true),
+                reply -> MembershipCodec.decode(reply.getStatus().getMembership()));
+    }
+
+    /** Calls {@link Replica#changeMembership} on the leader. Derive the argument from {@link #members}. */
+    public CompletableFuture<Membership> changeMembership(Membership requested) {
+        return change(requested, false);
+    }
+
+    /** Calls {@link Replica#forceMembership} on the leader. */
+    public CompletableFuture<Membership> forceMembership(Membership requested) {
+        return change(requested, true);
+    }
+
+    /**
+     * Calls {@link Replica#replaceStorage} on the leader. Fails with {@link ConsensusException.ChangeRefused} if the peer is
+     * not a member, or if the group cannot do without it.
+     */
+    public CompletableFuture<Membership> replaceStorage(PeerId peer) {
+        return call(ClientRequest.newBuilder().setReplaceStorage(peer.value()), ReplicaAdmin::membersIn);
+    }
+
+    /** Calls {@link Replica#transferLeadership} on the leader. The future completes with this voter when it leads. */
+    public CompletableFuture<PeerId> transferLeadership(PeerId to) {
+        return call(ClientRequest.newBuilder().setTransferTo(to.value()), reply -> to);
+    }
+
+    private CompletableFuture<Membership> change(Membership requested, boolean isForced) {
+        ChangeRequest.Builder change = ChangeRequest.newBuilder()
+                .setMembership(MembershipCodec.toByteString(requested))
+                .setForced(isForced);
+        return call(ClientRequest.newBuilder().setChange(change), ReplicaAdmin::membersIn);
+    }
+
+    private static Membership membersIn(ClientReply.Builder reply) {
+        return MembershipCodec.decode(reply.getValue());
+    }
+
+    private <T> CompletableFuture<T> call(ClientRequest.Builder request, Function<ClientReply.Builder, T> decode) {
+        return MappedFuture.of(running.onLeader(request.build()), reply -> {
+            if (reply.hasFailure()) {
+                throw exception(reply.getFailure());
+            }
+            return decode.apply(reply);
+        });
+    }
+
+    private ConsensusException exception(ClientFailure failure) {
+        String message = ForeignText.line(failure.getMessage());
+        return switch (failure.getKind()) {
+            case UNAVAILABLE ->
+                new ConsensusException.NotLeader(message, running.status().leader());
+            case REFUSED, TOO_LARGE -> new ConsensusException.ChangeRefused(message);
+            case OUTCOME_UNKNOWN, REJECTED, UNRECOGNIZED -> new ConsensusException.OutcomeUnknown(message);
+        };
+    }
+}

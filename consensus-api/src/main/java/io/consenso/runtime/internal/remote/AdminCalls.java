@@ -1,0 +1,124 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.Health;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.SnapshotMeta;
+import io.consenso.Status;
+import io.consenso.engine.MembershipCodec;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.proto.ChangeRequest;
+import io.consenso.runtime.proto.CheckReply;
+import io.consenso.runtime.proto.ClientFailure;
+import io.consenso.runtime.proto.ClientReply;
+import io.consenso.runtime.proto.ClientRequest;
+import io.consenso.runtime.proto.MemberReport;
+import io.consenso.runtime.proto.SnapshotChunk;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Executes administrative requests on this replica. The caller has checked the right of the sender. Thread-safe. */
+record AdminCalls(ReplicaContext context, ServedReplica replica) {
+    /** Returns the reply, which may describe a failure. The future does not fail. */
+    CompletableFuture<ClientReply.Builder> execute(ClientRequest request) {
+        try {
+            return begin(request).exceptionally(thrown -> failure(thrown, request));
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(
+                    failure(new ConsensusException.ChangeRefused(ForeignText.reason(e)), request));
+        }
+    }
+
+    private CompletableFuture<ClientReply.Builder> begin(ClientRequest request) {
+        return switch (request.getRequestCase()) {
+            case STATUS -> CompletableFuture.completedFuture(status());
+            case CHANGE -> change(request.getChange()).thenApply(AdminCalls::members);
+            case REPLACE_STORAGE ->
+                replica.replaceStorage(PeerId.of(request.getReplaceStorage())).thenApply(AdminCalls::members);
+            case TRANSFER_TO ->
+                replica.transferLeadership(PeerId.of(request.getTransferTo()))
+                        .thenApply(done -> ClientReply.newBuilder());
+            case CHECKPOINT -> checkpoint(request.getCheckpoint());
+            case CHECK ->
+                replica.check()
+                        .thenApply(index -> ClientReply.newBuilder()
+                                .setCheck(CheckReply.newBuilder().setIndex(index)));
+            case CHECKED ->
+                CompletableFuture.completedFuture(
+                        ClientReply.newBuilder().setCheck(replica.checked(request.getChecked())));
+            default -> throw new IllegalArgumentException("this replica does not know the request; upgrade it");
+        };
+    }
+
+    private CompletableFuture<Membership> change(ChangeRequest change) {
+        Membership requested = MembershipCodec.decode(change.getMembership());
+        return replica.changeMembership(requested, change.getForced());
+    }
+
+    private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
+        CompletableFuture<SnapshotMeta> taken = isLinearizable
+                ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
+                : replica.checkpoint();
+        return taken.thenApply(meta -> ClientReply.newBuilder()
+                .setChunk(SnapshotChunk.newBuilder().setIndex(meta.index()).setEpoch(meta.epoch())));
+    }
+
+    private ClientReply.Builder status() {
+        Status status = replica.status();
+        Health health = replica.health();
+        MemberReport.Builder report = MemberReport.newBuilder()
+                .setSelf(context.self().value())
+                .setEngine(status.engine())
+                .setRole(status.role().name())
+                .setEpoch(status.epoch())
+                .setCommitIndex(status.commitIndex())
+                .setAppliedIndex(status.appliedIndex())
+                .setSnapshotIndex(status.snapshotIndex())
+                .setMembership(MembershipCodec.toByteString(status.membership()))
+                .setLive(health.isLive());
+        health.problem().ifPresent(report::setProblem);
+        replica.advice().ifPresent(report::setAdvice);
+        replica.toleratedFailures().ifPresent(report::setToleratedFailures);
+        replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
+        return ClientReply.newBuilder().setStatus(report);
+    }
+
+    private static ClientReply.Builder members(Membership members) {
+        return ClientReply.newBuilder().setValue(MembershipCodec.toByteString(members));
+    }
+
+    /** Returns the reply that describes the failure of any request. */
+    static ClientReply.Builder failure(Throwable thrown, ClientRequest request) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof AnswerRoom.Missing missing) {
+            return RemoteCalls.refusal(missing.isOverloaded());
+        }
+        String message = cause instanceof ConsensusException
+                ? String.valueOf(cause.getMessage())
+                : ForeignText.line(cause.toString());
+        return ClientReply.newBuilder()
+                .setFailure(
+                        ClientFailure.newBuilder().setKind(kind(cause, request)).setMessage(message));
+    }
+
+    private static ClientFailure.Kind kind(Throwable cause, ClientRequest request) {
+        if (cause instanceof ConsensusException.ChangeRefused || cause instanceof ConsensusException.NotSupported) {
+            return ClientFailure.Kind.REFUSED;
+        } else if (cause instanceof ConsensusException.TooLarge) {
+            return ClientFailure.Kind.TOO_LARGE;
+        } else if (!(cause instanceof ConsensusException) || cause instanceof ConsensusException.Rejected) {
+            return ClientFailure.Kind.REJECTED;
+        }
+        // A replica that stops may have begun the change.
+        boolean isUnknown = RemoteCalls.isChange(request) && !(cause instanceof ConsensusException.NotLeader);
+        return isUnknown ? ClientFailure.Kind.OUTCOME_UNKNOWN : ClientFailure.Kind.UNAVAILABLE;
+    }
+}
