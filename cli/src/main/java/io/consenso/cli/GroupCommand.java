@@ -8,45 +8,24 @@ import io.consenso.PeerId;
 import io.consenso.Words;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
-import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Backup;
-import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command for a running group. */
 @NullUnmarked // picocli fills the fields
-abstract class GroupCommand extends PrintingCommand {
-    @Option(
-            names = "--at",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "Where any member listens for its peers; commas separate several.")
-    private List<String> addresses;
-
-    @Option(
-            names = "--timeout",
-            defaultValue = "10",
-            paramLabel = "TIME",
-            description = "How long to look for the leader, in seconds or as in 500ms; 10 by default.")
-    private Duration timeout;
-
+abstract class GroupCommand extends RemoteCommand {
     @Option(names = "--group", required = true, paramLabel = "NAME", description = "The name of the group.")
     private String group;
-
-    @Mixin
-    private NetworkOptions network;
 
     record MemberRow(String id, String kind, String address) {}
 
@@ -54,15 +33,10 @@ abstract class GroupCommand extends PrintingCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ClientOptions options = ClientOptions.defaults().withRequestTimeout(timeout);
-        try (NettyTransport transport = network.bind(NettyOptions.client(addresses));
-                Client client = Client.open(transport, group, options)) {
+        try (NettyTransport transport = connect();
+                Client client = Client.open(transport, group, clientOptions())) {
             return run(client.admin());
         }
-    }
-
-    Duration timeout() {
-        return timeout;
     }
 
     int printMembers(CompletableFuture<Membership> result) {

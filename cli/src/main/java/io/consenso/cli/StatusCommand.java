@@ -2,86 +2,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
-import io.consenso.PeerId;
-import io.consenso.client.Admin;
-import io.consenso.client.MemberStatus;
-import java.time.Duration;
+import io.consenso.client.Client;
+import io.consenso.spi.Transport;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Asks all members for their state. */
+/** Asks the members of one group, or of all groups of a node, for their state. */
 @Command(name = "status", description = "Shows the role, the log positions and the health of each member.")
-class StatusCommand extends GroupCommand {
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
-    private static final String READY = "ready";
+class StatusCommand extends RemoteCommand {
+    /** A silent member delays its group by two seconds, so this many are asked at a time. */
+    private static final int CLIENTS_MAX = 256;
 
-    /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
-    record Row(
-            String id,
-            String role,
-            @Nullable Long epoch,
-            @Nullable Long committed,
-            @Nullable Long applied,
-            @Nullable Long snapshot,
-            String health,
-            List<Divergences.Report> divergences) {
-        static Row of(MemberStatus status, List<Divergences.Report> divergences) {
-            return new Row(
-                    status.id().value(),
-                    status.role().name().toLowerCase(Locale.ROOT),
-                    status.epoch(),
-                    status.commitIndex(),
-                    status.appliedIndex(),
-                    status.snapshotIndex(),
-                    status.health().problem().orElse(READY),
-                    divergences);
-        }
-
-        static Row silent(PeerId id) {
-            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of());
-        }
-
-        List<String> cells() {
-            return Stream.of(id, role, epoch, committed, applied, snapshot, health)
-                    .map(value -> Objects.toString(value, "-"))
-                    .toList();
-        }
-    }
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "The name of the group; all groups of the node by default.")
+    private @Nullable String group;
 
     @Override
-    int run(Admin admin) throws InterruptedException {
-        List<Row> rows = ask(admin);
-        print(text(rows), rows);
-        if (rows.stream().noneMatch(row -> row.role().equals("leader"))) {
-            return Consenso.FAILED;
+    public Integer call() throws IOException, InterruptedException {
+        try (Transport transport = connect()) {
+            return run(transport);
         }
-        return rows.stream().allMatch(row -> row.health().equals(READY)) ? 0 : Consenso.DEGRADED;
     }
 
-    static List<Row> ask(Admin admin) {
-        List<CompletableFuture<Row>> asked = admin.status().join().membership().members().keySet().stream()
-                .map(id -> admin.status(id, ANSWER_TIMEOUT)
-                        .thenCombine(Divergences.ask(admin, id), Row::of)
-                        .exceptionally(failure -> Row.silent(id)))
-                .toList();
-        return asked.stream().map(CompletableFuture::join).toList();
+    int run(Transport transport) throws InterruptedException {
+        List<GroupStatus> groups = ask(transport);
+        show(groups);
+        List<Integer> codes = groups.stream().map(GroupStatus::exitCode).toList();
+        return codes.contains(Consenso.FAILED)
+                ? Consenso.FAILED
+                : codes.contains(Consenso.DEGRADED) ? Consenso.DEGRADED : 0;
     }
 
-    static List<String> text(List<Row> rows) {
-        List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
-        List<String> table = table(
-                Stream.concat(Stream.of(head), rows.stream().map(Row::cells)).toList());
-        List<Divergences.Report> reports = Divergences.merge(
-                rows.stream().flatMap(row -> row.divergences().stream()).toList());
-        return Stream.concat(table.stream(), reports.stream().map(Divergences.Report::sentence))
-                .toList();
+    List<GroupStatus> ask(Transport transport) {
+        if (group != null) {
+            try (Client client = Client.open(transport, group, clientOptions())) {
+                return List.of(GroupStatus.ask(group, client.admin()).join());
+            }
+        }
+        List<String> names =
+                List.copyOf(Client.groups(transport, clientOptions()).join());
+        List<GroupStatus> groups = new ArrayList<>();
+        for (int from = 0; from < names.size(); from += CLIENTS_MAX) {
+            groups.addAll(askTogether(transport, names.subList(from, Math.min(names.size(), from + CLIENTS_MAX))));
+        }
+        return groups;
+    }
+
+    private List<GroupStatus> askTogether(Transport transport, List<String> names) {
+        List<Client> clients = new ArrayList<>();
+        List<CompletableFuture<GroupStatus>> asked = new ArrayList<>();
+        try {
+            for (String name : names) {
+                Client client = Client.open(transport, name, clientOptions());
+                clients.add(client);
+                asked.add(GroupStatus.ask(name, client.admin())
+                        .exceptionally(failure -> new GroupStatus(name, List.of())));
+            }
+            return asked.stream().map(CompletableFuture::join).toList();
+        } finally {
+            clients.forEach(Client::close);
+        }
+    }
+
+    void show(List<GroupStatus> groups) {
+        if (group != null) {
+            print(groups.get(0).lines(), groups.get(0).members());
+            return;
+        }
+        List<String> lines = new ArrayList<>();
+        for (GroupStatus status : groups) {
+            if (!lines.isEmpty()) {
+                lines.add("");
+            }
+            lines.add("Group " + status.group());
+            lines.addAll(status.lines());
+        }
+        print(lines, groups);
     }
 
     @Command(name = "watch", description = "Shows the status each second, until Ctrl-C.")
@@ -90,16 +94,16 @@ class StatusCommand extends GroupCommand {
         private long count = Long.MAX_VALUE;
 
         @Override
-        int run(Admin admin) throws InterruptedException {
+        int run(Transport transport) throws InterruptedException {
             for (long shown = 0; shown < count && !isOutputClosed(); shown++) {
                 Thread.sleep(shown == 0 ? 0 : 1_000);
                 try {
-                    List<Row> rows = ask(admin);
+                    List<GroupStatus> groups = ask(transport);
                     clearScreen();
-                    print(text(rows), rows);
+                    show(groups);
                 } catch (CompletionException e) {
                     clearScreen();
-                    print("no member answers", List.of());
+                    print(GroupStatus.NO_ANSWER, List.of());
                 }
             }
             return 0;

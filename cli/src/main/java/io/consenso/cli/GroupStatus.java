@@ -1,0 +1,130 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import io.consenso.PeerId;
+import io.consenso.client.Admin;
+import io.consenso.client.MemberDetails;
+import io.consenso.client.MemberStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the members of one group have reported.
+ *
+ * @param members empty if none has answered
+ */
+record GroupStatus(String group, List<Row> members) {
+    static final String NO_ANSWER = "no member answers";
+
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    private static final String READY = "ready";
+
+    /** The numbers are null if the member does not answer. The divergences are those that it knows of any replica. */
+    record Row(
+            String id,
+            String role,
+            @Nullable Long epoch,
+            @Nullable Long committed,
+            @Nullable Long applied,
+            @Nullable Long snapshot,
+            String health,
+            List<Divergences.Report> divergences,
+            @Nullable String advice,
+            @Nullable Integer toleratedFailures) {
+        static Row of(MemberDetails details) {
+            MemberStatus status = details.status();
+            return new Row(
+                    status.id().value(),
+                    status.role().name().toLowerCase(Locale.ROOT),
+                    status.epoch(),
+                    status.commitIndex(),
+                    status.appliedIndex(),
+                    status.snapshotIndex(),
+                    status.health().problem().orElse(READY),
+                    details.divergences().stream()
+                            .map(found -> Divergences.Report.of(found, status.id()))
+                            .toList(),
+                    details.advice().orElse(null),
+                    details.toleratedFailures().stream().boxed().findAny().orElse(null));
+        }
+
+        static Row silent(PeerId id) {
+            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null);
+        }
+
+        List<String> cells() {
+            return Stream.of(id, role, epoch, committed, applied, snapshot, health)
+                    .map(value -> Objects.toString(value, "-"))
+                    .toList();
+        }
+    }
+
+    /** Asks all members. Fails if no process answers. */
+    static CompletableFuture<GroupStatus> ask(String group, Admin admin) {
+        return admin.status().thenCompose(first -> {
+            SortedSet<PeerId> ids = new TreeSet<>(first.membership().members().keySet());
+            if (!first.health().isReady()) {
+                // It may be no member, and the only process that can say why.
+                ids.add(first.id());
+            }
+            List<CompletableFuture<Row>> rows = ids.stream()
+                    .map(id -> admin.details(id, ANSWER_TIMEOUT)
+                            .thenApply(Row::of)
+                            .exceptionally(failure -> Row.silent(id)))
+                    .toList();
+            return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(all -> new GroupStatus(
+                            group, rows.stream().map(CompletableFuture::join).toList()));
+        });
+    }
+
+    int exitCode() {
+        if (members.stream().noneMatch(row -> row.role().equals("leader"))) {
+            return Consenso.FAILED;
+        }
+        return members.stream().allMatch(row -> row.health().equals(READY)) ? 0 : Consenso.DEGRADED;
+    }
+
+    List<String> lines() {
+        if (members.isEmpty()) {
+            return List.of(NO_ANSWER);
+        }
+        List<String> head = List.of("ID", "ROLE", "EPOCH", "COMMITTED", "APPLIED", "SNAPSHOT", "HEALTH");
+        List<String> lines = new ArrayList<>(PrintingCommand.table(
+                Stream.concat(Stream.of(head), members.stream().map(Row::cells)).toList()));
+        Divergences.merge(members.stream()
+                        .flatMap(row -> row.divergences().stream())
+                        .toList())
+                .forEach(report -> lines.add(report.sentence()));
+        // A deposed leader may not know that yet.
+        members.stream()
+                .map(Row::toleratedFailures)
+                .filter(Objects::nonNull)
+                .min(Integer::compare)
+                .ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
+        advisers().forEach((advice, ids) -> lines.add("Advice of " + String.join(", ", ids) + ": " + advice));
+        return lines;
+    }
+
+    /** Returns the members by their advice, unless the table already shows it. */
+    private Map<String, List<String>> advisers() {
+        Map<String, List<String>> ids = new LinkedHashMap<>();
+        for (Row row : members) {
+            if (row.advice() != null && !row.health().contains(row.advice())) {
+                ids.computeIfAbsent(row.advice(), advice -> new ArrayList<>()).add(row.id());
+            }
+        }
+        return ids;
+    }
+}

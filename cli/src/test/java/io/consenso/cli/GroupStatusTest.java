@@ -1,0 +1,40 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.PeerId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class GroupStatusTest {
+    private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
+        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated);
+    }
+
+    @Test
+    void adviceThatTheTableLacksFollowsItOnce() {
+        GroupStatus status = new GroupStatus(
+                "kv",
+                List.of(
+                        row("a", "leader", "ready", 0),
+                        row("b", "follower", "ready", null),
+                        row("c", "follower", "the disk hangs; start d", null),
+                        GroupStatus.Row.silent(PeerId.of("d"))));
+
+        assertThat(status.lines())
+                .hasSize(7)
+                .endsWith("Further failures that the group tolerates: 0", "Advice of a, b: start d");
+        assertThat(status.exitCode()).isEqualTo(Consenso.DEGRADED);
+    }
+
+    @Test
+    void aGroupWithoutAnswersHasFailed() {
+        GroupStatus status = new GroupStatus("kv", List.of());
+
+        assertThat(status.lines()).containsExactly("no member answers");
+        assertThat(status.exitCode()).isEqualTo(Consenso.FAILED);
+    }
+}
