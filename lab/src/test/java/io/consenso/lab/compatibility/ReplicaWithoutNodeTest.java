@@ -95,7 +95,7 @@ class ReplicaWithoutNodeTest {
     void leavesTransportAndStorageOpenForTheNextReplica() throws Exception {
         try (Replica replica = builder().start()) {
             propose(replica);
-            assertThat(subscribed).containsExactly("default");
+            assertThat(subscribed).containsExactlyInAnyOrder("default", "reply/reply/default");
         }
         assertThat(closed).hasValue(0);
         assertThat(subscribed).isEmpty();
