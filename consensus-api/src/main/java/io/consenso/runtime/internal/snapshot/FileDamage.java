@@ -92,8 +92,8 @@ final class FileDamage {
     }
 
     /** Records damage to a file that no snapshot has. A start needs no mark, because it does not use that file. */
-    void reportInState(LiveLinks links, String cause) {
-        links.damaged(cause);
+    void reportInState(LiveLinks links, String description) {
+        links.damaged(description);
         listener.run();
     }
 
