@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -57,6 +58,7 @@ class GuideTest {
     private final Map<String, Node> nodes = new HashMap<>();
     private final Map<String, Replica> replicas = new HashMap<>();
     private EngineFactory<?> engine = Raft.engine();
+    private String group = "kv";
     private int exitCode;
 
     GuideTest(@TempDir Path directory) throws IOException {
@@ -96,6 +98,30 @@ class GuideTest {
     }
 
     @Test
+    @Tag("process")
+    void statusShowsAllGroupsAlsoOneWithoutMembers() throws Exception {
+        Replica first = replica("a", List.of("a")).start();
+        assertThat(first.query(Bytes.EMPTY).get()).isEqualTo(Bytes.EMPTY);
+        first.node()
+                .replica("new")
+                .join()
+                .engine(engine)
+                .stateMachine(new LastValue())
+                .options(ReplicaOptions.builder().servesClients(true).build())
+                .start()
+                .advise(Optional.of("start b"));
+        group = "";
+
+        assertThat(run("consenso status"))
+                .containsSubsequence("Group kv\n", "leader", "tolerates: 0\n", "\nGroup new\n")
+                .endsWith("not a member of the group; start b\n");
+        assertThat(run("echo $?")).isEqualTo(Consenso.FAILED + "\n");
+        assertThat(run("consenso watch --count 1 --json"))
+                .startsWith("[{\"group\":\"kv\",\"members\":[{\"id\":\"a\",")
+                .contains("\"advice\":\"start b\"", "\"toleratedFailures\":0");
+    }
+
+    @Test
     void theCompletionKnowsTheCommandsAndWrongOptionsGetOneLine() {
         assertThat(run("consenso generate-completion")).contains("replace-disk", "--json");
         assertThat(run("consenso transfer")).isEqualTo("consenso: Missing required parameter: 'ID'\n");
@@ -131,7 +157,7 @@ class GuideTest {
         assertThat(exitCode).as("exit code before " + line).isZero();
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        exitCode = Consenso.commandLine(Map.of("CONSENSO_AT", address("a"), "CONSENSO_GROUP", "kv"))
+        exitCode = Consenso.commandLine(Map.of("CONSENSO_AT", address("a"), "CONSENSO_GROUP", group))
                 .setOut(writer)
                 .setErr(writer)
                 .execute(line.substring("consenso ".length()).split(" "));
