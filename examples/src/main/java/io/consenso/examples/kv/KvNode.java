@@ -156,17 +156,7 @@ final class KvNode implements Closeable {
         if (snapshot > 0) {
             LOG.info("{}: restored snapshot at index {}", node.self(), snapshot);
         }
-        Backend backend = new Backend(
-                node.self().value(),
-                replica::propose,
-                replica::query,
-                store::longestValueBytes,
-                replica::batch,
-                replica::status,
-                replica::transferLeadership,
-                replica::changeMembership,
-                replica::forceMembership,
-                replica::replaceStorage);
+        Backend backend = Backend.of(replica, store);
         parts.add(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
             parts.add(Monitoring.serve(HostPort.resolved(settings.http().get()), node, replica));
