@@ -274,6 +274,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return running.standing();
     }
 
+    /** Returns whether this replica was started as a witness. Its {@link Status#role} shows that only while it votes. */
+    public boolean isWitness() {
+        return running.isWitness();
+    }
+
     /**
      * Lets a replica that was started with {@link Builder#joinOrFound} form a group. Call it with the same founders on all
      * of them; {@link #standing} shows when the group is formed. The storage keeps the founders, so later calls have no

@@ -213,6 +213,10 @@ public final class RunningReplica implements ServedReplica {
         return loop.engine().standing();
     }
 
+    public boolean isWitness() {
+        return !setup.kind().hasState();
+    }
+
     public void found(Membership founders) {
         PeerId self = context.self();
         if (!setup.mayFound()) {
