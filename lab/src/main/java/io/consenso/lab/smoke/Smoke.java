@@ -70,7 +70,9 @@ public final class Smoke implements Callable<Integer> {
                 new LedgerKillScenario(),
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
-                new LedgerPowerScenario(true));
+                new LedgerPowerScenario(true),
+                new AutopilotScenario("kv", isShort),
+                new AutopilotScenario("ledger", isShort));
     }
 
     /** A test with real nodes. It throws if it fails. */
