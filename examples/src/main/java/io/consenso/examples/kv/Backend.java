@@ -43,32 +43,6 @@ record Backend(
         Function<Membership, CompletableFuture<Membership>> changeMembership,
         Function<Membership, CompletableFuture<Membership>> forceMembership,
         Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
-    /** Creates a backend that takes the members from its own status. */
-    Backend(
-            String nodeId,
-            BiFunction<Bytes, Integer, CompletableFuture<Bytes>> propose,
-            BiFunction<Bytes, ReadMode, CompletableFuture<Bytes>> query,
-            LongSupplier longestValueBytes,
-            Consumer<Runnable> batch,
-            Supplier<Status> status,
-            Function<PeerId, CompletableFuture<?>> transfer,
-            Function<Membership, CompletableFuture<Membership>> changeMembership,
-            Function<Membership, CompletableFuture<Membership>> forceMembership,
-            Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
-        this(
-                nodeId,
-                propose,
-                query,
-                longestValueBytes,
-                batch,
-                status,
-                () -> CompletableFuture.completedFuture(status.get().membership()),
-                transfer,
-                changeMembership,
-                forceMembership,
-                replaceStorage);
-    }
-
     static Backend of(Replica replica, KvStore store) {
         ReplicaAdmin admin = replica.admin();
         return new Backend(
