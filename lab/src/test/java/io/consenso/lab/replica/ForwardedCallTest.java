@@ -209,6 +209,7 @@ class ForwardedCallTest extends RemoteTest {
         assertThat(failureOf(remotely(client -> client.admin().members())))
                 .hasMessageContaining(leader + " has an older build");
         assertThat(simulation.network().sent(CHANNEL)).isZero();
+        transfer(follower, leader);
         transfer(leader, follower);
     }
 

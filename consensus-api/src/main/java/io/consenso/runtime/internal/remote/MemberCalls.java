@@ -129,7 +129,7 @@ public final class MemberCalls implements Transport.Receiver {
 
     /** Looks for the member that will execute the request. */
     private void offer(Call call) {
-        Optional<PeerId> target = target(call);
+        Optional<PeerId> target = target(call).map(peer -> isAlreadyDone(call, peer) ? context.self() : peer);
         Optional<ConsensusException> refusal = refusal(call, target);
         if (refusal.isPresent()) {
             fail(call, refusal.get());
@@ -140,6 +140,12 @@ public final class MemberCalls implements Transport.Receiver {
             context.identity().get().map(IdentityCodec::encode).ifPresent(call.frame::setIdentity);
             channel.send(target.get(), call.frame);
         }
+    }
+
+    /** An older leader cannot be asked, but any replica confirms a hand-over to the leader that it knows. */
+    private boolean isAlreadyDone(Call call, PeerId leader) {
+        return loop.operations().redundancy().isOld(leader)
+                && call.frame.getRequest().getTransferTo().equals(leader.value());
     }
 
     private Optional<ConsensusException> refusal(Call call, Optional<PeerId> target) {

@@ -144,6 +144,7 @@ final class ReplicaAssembly {
         try {
             connect(served);
         } catch (Throwable t) {
+            calls.ifPresent(MemberCalls::close);
             apply.close();
             throw t;
         }
@@ -151,10 +152,10 @@ final class ReplicaAssembly {
 
     private void connect(ServedReplica served) {
         context.host().started(loop.end()::halt);
-        context.transport().subscribe(context.group(), loop.router());
         MemberCalls members = new MemberCalls(context, served, loop);
-        calls = Optional.of(members);
         members.start();
+        calls = Optional.of(members);
+        context.transport().subscribe(context.group(), loop.router());
         clients = context.options().servesClients()
                 ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server(), members))
                 : Optional.empty();
