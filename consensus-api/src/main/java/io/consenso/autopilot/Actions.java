@@ -6,6 +6,10 @@ import io.consenso.ForeignText;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +25,23 @@ final class Actions {
     private final String name;
     private final AutopilotOptions options;
     private Optional<Attempt> last = Optional.empty();
+
+    /** The last attempt of each step that is still possible. */
+    private final Map<Step, Attempt> attempts = new HashMap<>();
+
     private OptionalLong waitsSinceNanos = OptionalLong.empty();
     private Optional<String> logged = Optional.empty();
 
-    /** @param failure completes with the reason, or empty after a success */
-    private record Attempt(Step step, long index, long atNanos, CompletableFuture<Optional<String>> failure) {}
+    /**
+     * @param failure completes with the reason, or empty after a success
+     * @param failureBefore that of the previous attempt
+     */
+    private record Attempt(
+            long index, long atNanos, CompletableFuture<Optional<String>> failure, Optional<String> failureBefore) {
+        Optional<String> lastFailure() {
+            return failure.getNow(failureBefore);
+        }
+    }
 
     Actions(Replica replica, String name, AutopilotOptions options) {
         this.replica = replica;
@@ -33,26 +49,47 @@ final class Actions {
         this.options = options;
     }
 
-    /** @param status that on which the step is based */
-    void take(Step step, Status status, long nowNanos) {
-        Optional<Attempt> same = last.filter(attempt -> attempt.step().equals(step));
-        Optional<String> failure = same.flatMap(attempt -> attempt.failure().getNow(Optional.empty()));
+    /**
+     * Takes the first step that has not been tried, or else the one that has waited longest. So a step that is refused for
+     * ever keeps the group from no other.
+     *
+     * @param steps at least one; the first is shown
+     * @param status that on which the steps are based
+     */
+    void take(List<Step> steps, Status status, long nowNanos) {
+        attempts.keySet().retainAll(steps);
         long index = status.membership().index();
         // The future of an addition lasts until the member has caught up, but the members show that it has begun.
         boolean isBusy = last.filter(attempt -> !attempt.failure().isDone() && attempt.index() == index)
                 .isPresent();
-        boolean isTooSoon = same.filter(attempt -> nowNanos - attempt.atNanos() < options.freshNanos())
-                .isPresent();
-        if (!isBusy && !isTooSoon && isOwn(step, status)) {
-            LOG.atLevel(same.isEmpty() ? Level.INFO : Level.DEBUG)
-                    .log("{}: {}", name, step.advice().orElseThrow());
-            last = Optional.of(new Attempt(step, index, nowNanos, begin(step)));
-        }
+        steps.stream()
+                .filter(step -> !isBusy && isOwn(step, status) && waitedNanos(step, nowNanos) >= options.freshNanos())
+                .min(Comparator.comparingLong(step -> -waitedNanos(step, nowNanos)))
+                .ifPresent(step -> attempt(step, index, nowNanos));
+        Optional<String> failure = failureOf(steps.get(0));
         advise(
-                step.advice()
+                steps.get(0)
+                        .advice()
                         .map(text -> failure.map(why -> text + ", but that fails: " + why)
                                 .orElse(text)),
                 nowNanos);
+    }
+
+    private long waitedNanos(Step step, long nowNanos) {
+        Attempt attempt = attempts.get(step);
+        return attempt == null ? Long.MAX_VALUE : nowNanos - attempt.atNanos();
+    }
+
+    private Optional<String> failureOf(Step step) {
+        return Optional.ofNullable(attempts.get(step)).flatMap(Attempt::lastFailure);
+    }
+
+    private void attempt(Step step, long index, long nowNanos) {
+        LOG.atLevel(attempts.containsKey(step) ? Level.DEBUG : Level.INFO)
+                .log("{}: {}", name, step.advice().orElseThrow());
+        Attempt attempt = new Attempt(index, nowNanos, begin(step), failureOf(step));
+        attempts.put(step, attempt);
+        last = Optional.of(attempt);
     }
 
     private static boolean isOwn(Step step, Status status) {

@@ -11,6 +11,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -53,11 +54,14 @@ public final class Autopilot implements AutoCloseable {
     private final Host.Lane lane;
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
-    /** Set by {@link #close}. Completes when the group can do without this replica. */
-    private volatile @Nullable CompletableFuture<Boolean> leaving;
+    /** Completes when the group can do without this replica after a call of {@link #close}, or when the replica is closed. */
+    private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+
+    private volatile boolean isLeaving;
 
     // Lane only.
     private @Nullable Membership members;
+    private boolean wasMember;
     private long membersSinceNanos;
 
     private Autopilot(Replica replica, WantedMembers wanted, AutopilotOptions options) {
@@ -108,7 +112,7 @@ public final class Autopilot implements AutoCloseable {
             throw e;
         }
         autopilot.reader.start();
-        autopilot.lane.defer(autopilot::repeat);
+        new Repetition(autopilot.name, autopilot.lane, options.interval(), autopilot::decide).start();
         var unused = closed.thenRun(autopilot::stop);
         return autopilot;
     }
@@ -121,43 +125,40 @@ public final class Autopilot implements AutoCloseable {
     private Report report() {
         Optional<String> refusal = options.mayFound()
                 ? survey.firstWithGroup()
-                        .map(peer -> "has met a group at " + peer + "; restore a backup, or restart it to begin empty")
-                : Optional.of("may not found one; restore a backup, or allow founding to begin empty");
+                        .map(peer -> "has met a group at " + peer
+                                + "; start the members of that group, restore a backup, or restart it to begin empty")
+                : Optional.of(
+                        "may not found one; start the members that have the data, restore a backup, or allow founding to begin empty");
         return Report.of(replica, reader.get(), refusal);
     }
 
-    private void repeat() {
-        try {
-            decide(host.nanoTime());
-        } catch (RuntimeException e) {
-            LOG.error("{}: the autopilot has failed, and tries again", name, e);
-        }
-        lane.after(options.interval().toNanos(), this::repeat);
-    }
-
-    private void decide(long nowNanos) {
+    private void decide() {
+        long nowNanos = host.nanoTime();
+        Report own = report();
         Status status = replica.status();
-        Situation now = situation(status.membership(), nowNanos);
-        if (now.own().health().isLive()) {
-            Step step = now.own().phase() == Standing.Phase.MEMBER
+        Situation now = situation(own, status.membership(), nowNanos);
+        if (own.health().isLive()) {
+            List<Step> steps = own.phase() == Standing.Phase.MEMBER
                     ? new Steering(now, status.leader(), options.settleNanos()).next()
-                    : new Entering(now).next();
-            actions.take(step, status, nowNanos);
+                    : List.of(new Entering(now).next());
+            actions.take(steps, status, nowNanos);
         }
-        CompletableFuture<Boolean> left = leaving;
-        if (left != null && mayStop(now)) {
+        if (isLeaving && mayStop(now)) {
             left.complete(true);
         }
         survey.ask(contacts(now), nowNanos);
     }
 
-    private Situation situation(Membership current, long nowNanos) {
-        if (!current.equals(members)) {
+    private Situation situation(Report own, Membership current, long nowNanos) {
+        // A founder has these members before the others have bound their storages to them.
+        boolean isMember = own.phase() == Standing.Phase.MEMBER;
+        if (!current.equals(members) || isMember != wasMember) {
             members = current;
-            membersSinceNanos = nowNanos;
+            wasMember = isMember;
+            membersSinceNanos = host.nanoTime();
         }
         SortedMap<PeerId, Answer> answers = survey.answersSince(nowNanos - options.freshNanos());
-        answers.put(self, new Answer(report(), nowNanos));
+        answers.put(self, new Answer(own, nowNanos));
         Set<PeerId> heard =
                 survey.answersSince(nowNanos - options.patienceNanos()).keySet();
         return new Situation(self, reader.get(), current, membersSinceNanos, answers, heard, survey.firstWithGroup());
@@ -166,12 +167,14 @@ public final class Autopilot implements AutoCloseable {
     private Set<PeerId> contacts(Situation now) {
         Set<PeerId> peers = new TreeSet<>(now.wanted().members().keySet());
         peers.addAll(now.members().members().keySet());
-        now.answers().values().stream()
-                .map(answer -> answer.report().standing())
-                .filter(standing -> standing.phase() == Standing.Phase.FOUNDING
-                        && !now.own().hasGroup())
-                .forEach(standing ->
-                        peers.addAll(standing.founders().orElseThrow().voters()));
+        if (!now.own().hasGroup()) {
+            peers.addAll(survey.askers());
+            now.answers().values().stream()
+                    .map(answer -> answer.report().standing())
+                    .filter(standing -> standing.phase() == Standing.Phase.FOUNDING)
+                    .forEach(standing ->
+                            peers.addAll(standing.founders().orElseThrow().voters()));
+        }
         peers.remove(self);
         return peers;
     }
@@ -181,7 +184,8 @@ public final class Autopilot implements AutoCloseable {
         boolean isRemoved = !now.saying(
                         now.answers().keySet(),
                         report -> !report.ledMembers().isEmpty()
-                                && !report.ledMembers().contains(self))
+                                && !report.ledMembers().contains(self)
+                                && report.membersIndex() >= now.members().index())
                 .isEmpty();
         return isRemoved || now.wanted().contains(self) || !isOfUse(now.own());
     }
@@ -205,12 +209,11 @@ public final class Autopilot implements AutoCloseable {
     }
 
     private void leaveIfUnwanted() {
-        CompletableFuture<Wanted> read = reader.readNow();
+        CompletableFuture<?> read = CompletableFuture.anyOf(reader.readNow(), left);
         host.await(read, Math.min(options.settleNanos(), options.leaveTimeout().toNanos()));
         Wanted wanted = reader.get();
-        if (wanted.failure().isEmpty() && !wanted.contains(self)) {
-            CompletableFuture<Boolean> left = new CompletableFuture<>();
-            leaving = left;
+        if (wanted.failure().isEmpty() && !wanted.contains(self) && !left.isDone()) {
+            isLeaving = true;
             LOG.info("{}: is not wanted any more, and stops when the group has removed it", name);
             host.await(left, options.leaveTimeout().toNanos());
             if (!left.isDone()) {
@@ -226,7 +229,7 @@ public final class Autopilot implements AutoCloseable {
         if (isStopped.compareAndSet(false, true)) {
             survey.close();
             closeLanes();
-            Optional.ofNullable(leaving).ifPresent(left -> left.complete(true));
+            left.complete(true);
         }
     }
 

@@ -53,6 +53,14 @@ record Conditions(Situation now, long settleNanos) {
                 : known != report.standing().storageId();
     }
 
+    /** Returns whether the peer knows committed members that this process lacks. */
+    boolean isAhead(PeerId peer) {
+        return now.says(
+                peer,
+                report -> !isForeign(report)
+                        && report.membersIndex() > now.members().index());
+    }
+
     boolean isForeign(Report report) {
         if (!report.hasGroup()) {
             return report.phase() == Phase.RESTORED;
@@ -69,14 +77,18 @@ record Conditions(Situation now, long settleNanos) {
         return peers.stream().map(peer -> peer + " " + describe(peer)).collect(Collectors.joining("; "));
     }
 
-    private String describe(PeerId peer) {
+    String describe(PeerId peer) {
         Optional<Report> report = now.report(peer);
         if (report.isEmpty()) {
-            return "does not answer (start it, or take it from the wanted members)";
+            return now.wanted().contains(peer)
+                    ? "does not answer (start it, or take it from the wanted members)"
+                    : "does not answer (start it, so that it can be removed)";
         } else if (isForeign(report.get())) {
-            return "has the data of another group or history (delete that data, so that it can join)";
+            return "has the data of another group or history (if that is the wrong one, delete it there)";
         } else if (now.members().contains(peer) && hasLostStorage(peer)) {
-            return "has lost its data";
+            return report.get().phase() == Phase.FOUNDING
+                    ? "has lost its data, or still founds the group"
+                    : "has lost its data";
         }
         return "is not ready (" + report.get().health().problem().orElse("not a voter yet") + ")";
     }

@@ -25,13 +25,32 @@ record Entering(Situation now) {
         if (now.own().phase() == Phase.RESTORED) {
             return now.ifSettled(asBackup());
         } else if (!members.isEmpty()) {
-            return new Step.Wait(awaitGroup(members));
+            return helpFounder(members).orElseGet(() -> new Step.Wait(awaitGroup(members)));
         } else if (now.own().hasGroup() || now.metGroupAt().isPresent()) {
             return new Step.Wait(awaitLostGroup());
         } else if (now.own().phase() == Phase.FOUNDING) {
             return new Step.Wait(awaitFounders());
         }
         return now.ifSettled(asEmpty());
+    }
+
+    /**
+     * A founder that has lost its disk must still confirm those that are not members yet, or they count as lost, too. It
+     * does not become a member that way, because a founder that is one knows the lost storage. That founder also keeps
+     * this from forming a second group: after the loss of the last one, no process sees a member.
+     */
+    private Optional<Step> helpFounder(List<PeerId> members) {
+        return members.stream()
+                .flatMap(member -> now
+                        .report(member)
+                        .flatMap(report -> report.standing().founders())
+                        .stream()
+                        .filter(founders -> founders.isVoter(member) && founders.isVoter(now.self())))
+                .filter(founders -> now.own().phase() == Phase.EMPTY
+                        && !now.saying(founders.voters(), report -> isFounding(report, founders))
+                                .isEmpty())
+                .findFirst()
+                .map(Step.Found::new);
     }
 
     private String awaitGroup(List<PeerId> members) {
@@ -65,7 +84,8 @@ record Entering(Situation now) {
         return "founds the group " + founders
                 + (missing.isEmpty()
                         ? ""
-                        : ", and waits for " + missing + ". If they have never run, delete the data of " + now.self());
+                        : ", and waits for " + missing
+                                + ". Start them. If the group was never formed, delete the data of " + now.self());
     }
 
     private static boolean isFounding(Report report, Membership founders) {
@@ -98,9 +118,9 @@ record Entering(Situation now) {
                 .orElse(now.wanted().members().keySet());
         Set<PeerId> needed = new TreeSet<>(founders);
         needed.addAll(now.wanted().members().keySet());
-        Predicate<Report> agrees = report -> begun.filter(those -> isFounding(report, those))
-                        .isPresent()
-                || (report.phase() == Phase.EMPTY && report.refusesFounding().isEmpty());
+        Predicate<Report> agrees = report -> report.refusesFounding().isEmpty()
+                && (report.phase() == Phase.EMPTY
+                        || begun.filter(those -> isFounding(report, those)).isPresent());
         return now.disagreement(needed)
                 .or(() -> unwanted(needed))
                 .or(() -> obstacle(needed, agrees, "found a group"))
@@ -146,8 +166,10 @@ record Entering(Situation now) {
             case EMPTY -> report.refusesFounding().orElse("is empty");
             case RESTORED -> "has a restored backup, which only one process may have";
             case FOUNDING ->
-                "founds the group " + report.standing().founders().orElseThrow()
-                        + "; if that was never formed, delete its data";
+                report.refusesFounding()
+                        .orElseGet(() -> "founds the group "
+                                + report.standing().founders().orElseThrow()
+                                + "; if that was never formed, delete its data");
             case OUTSIDE, MEMBER -> "belongs to a group";
         };
     }

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  *
  * @param wanted the members that it wants; empty if it cannot read them
  * @param refusesFounding why it takes no part in founding a group
+ * @param membersIndex the index of its members, if it knows that they are committed; otherwise 0
  * @param ledMembers the committed members, if it leads and no change is in progress; otherwise empty
  * @param advice what its autopilot waits for
  */
@@ -36,23 +37,25 @@ record Report(
         Health health,
         SortedMap<PeerId, String> wanted,
         Optional<String> refusesFounding,
+        long membersIndex,
         Set<PeerId> ledMembers,
         Optional<String> advice) {
 
     static Report of(Replica replica, Wanted wanted, Optional<String> refusesFounding) {
         Status status = replica.status();
         Membership members = status.membership();
-        boolean leadsSettled =
-                status.role() == Role.LEADER && members.change().isEmpty() && members.index() <= status.commitIndex();
+        boolean isCommitted = members.index() <= status.commitIndex();
+        boolean leadsSettled = status.role() == Role.LEADER && members.change().isEmpty() && isCommitted;
         Health health = replica.health();
         return new Report(
                 replica.standing(),
                 replica.identity(),
-                status.role() == Role.WITNESS,
+                replica.isWitness(),
                 // The rest is advice, which may quote the reports of others.
                 new Health(health.isLive(), health.problem().map(problem -> problem.split("; ", 2)[0])),
                 wanted.current(),
                 refusesFounding,
+                isCommitted ? members.index() : 0,
                 leadsSettled ? members.members().keySet() : Set.of(),
                 replica.advice());
     }
@@ -72,6 +75,7 @@ record Report(
                 .setStorageId(standing.storageId())
                 .setWitness(isWitness)
                 .setLive(health.isLive())
+                .setMembersIndex(membersIndex)
                 .addAllLedMembers(names(ledMembers));
         standing.founders()
                 .ifPresent(founders -> state.addAllFounders(names(founders.voters()))
@@ -101,6 +105,7 @@ record Report(
                 new Health(state.getLive(), text(state.hasProblem(), state.getProblem())),
                 wanted,
                 text(state.hasRefusesFounding(), state.getRefusesFounding()),
+                state.getMembersIndex(),
                 ids(state.getLedMembersList()),
                 text(state.hasAdvice(), state.getAdvice()));
     }

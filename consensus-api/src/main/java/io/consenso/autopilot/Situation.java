@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * All that a process knows when it decides on its next step.
  *
  * @param members those in the log of this replica
- * @param membersSinceNanos when this process first saw these members
+ * @param membersSinceNanos when this process first saw these members, or itself as one of them
  * @param answers the recent answers, with the report of this process
  * @param heardLately the peers that have answered, though perhaps not recently
  * @param metGroupAt the first peer that has shown this process that a group exists

@@ -4,12 +4,16 @@ package io.consenso.autopilot;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides on a member how the members change next. Only the leader takes the step; the others show it.
@@ -32,37 +36,84 @@ final class Steering {
         wanted = now.wanted();
     }
 
-    Step next() {
+    /** Returns the possible steps, the most urgent first. A later one is for when the earlier ones are refused. */
+    List<Step> next() {
         Set<PeerId> concerned = new TreeSet<>(members.members().keySet());
         concerned.addAll(wanted.members().keySet());
         concerned.removeIf(peer -> now.says(peer, conditions::isForeign));
         try {
-            return now.ifSettled(lackOfMajority()
+            return outdated(concerned)
+                    .or(() -> lossOfMajority(members.voters()))
+                    .or(() -> members.change()
+                            .filter(Membership.Change::isDecided)
+                            .flatMap(change -> lossOfMajority(change.voters())))
+                    .or(this::lackOfMajority)
                     .or(() -> now.disagreement(concerned))
                     .or(() -> members.change().map(this::followChange))
-                    .or(this::removeUseless)
-                    .or(this::add)
-                    .or(this::storeAddresses)
-                    .or(this::awaitWanted)
-                    .or(this::removeHealthy)
-                    .orElseGet(Step.Rest::new));
+                    .map(List::of)
+                    .orElseGet(this::changes)
+                    .stream()
+                    .map(now::ifSettled)
+                    .toList();
         } catch (IllegalArgumentException e) {
-            return new Step.Wait("cannot reach the wanted members: " + e.getMessage());
+            return List.of(new Step.Wait("cannot reach the wanted members: " + e.getMessage()));
         }
     }
 
-    private Optional<Step> lackOfMajority() {
-        List<PeerId> lost = among(members.voters(), conditions::hasLostStorage);
-        List<PeerId> unhealthy = among(members.voters(), peer -> !conditions.isHealthy(peer));
-        int dispensable = members.voters().size() - members.majority();
-        if (lost.size() > dispensable) {
-            return Optional.of(new Step.Wait("the majority is lost: " + lost + " of " + members.voters()
-                    + " have lost their data. Give them their disks back. Otherwise stop all processes, and run consenso"
-                    + " recover on one that has its data, or restore a backup"));
+    private List<Step> changes() {
+        List<Step> steps = new ArrayList<>(removeUseless());
+        steps.addAll(add());
+        storeAddresses().ifPresent(steps::add);
+        List<PeerId> lacking =
+                among(wanted.members().keySet(), peer -> !members.isVoter(peer) || !conditions.isHealthy(peer));
+        // A healthy member stays until the wanted ones can do without it.
+        if (lacking.isEmpty()) {
+            steps.addAll(removeHealthy());
+        } else if (lacking.stream().allMatch(this::isSurplusWitness)) {
+            among(members.witnesses(), peer -> !wanted.contains(peer))
+                    .forEach(peer -> steps.add(remove(peer, "is not wanted")));
         }
-        return unhealthy.size() > dispensable
+        return steps.isEmpty() ? List.of(lacking.isEmpty() ? new Step.Rest() : awaitWanted(lacking)) : steps;
+    }
+
+    /** With old members, this process would take replaced storages for lost ones. */
+    private Optional<Step> outdated(Set<PeerId> peers) {
+        return first(peers, conditions::isAhead)
+                .map(peer -> new Step.Wait(peer + " knows newer members; "
+                        + (wanted.contains(now.self())
+                                ? "this replica waits for them"
+                                : "stop this process if it is not wanted")));
+    }
+
+    private Optional<Step> lackOfMajority() {
+        Set<PeerId> concerned = new TreeSet<>(members.voters());
+        // The next voters decide, too.
+        members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
+        List<PeerId> unhealthy = among(concerned, peer -> !conditions.isHealthy(peer));
+        return isTooMany(among(unhealthy, members::isVoter), members.voters())
                 ? Optional.of(new Step.Wait("waits for a healthy majority: " + conditions.describe(unhealthy)))
                 : Optional.empty();
+    }
+
+    private Optional<Step> lossOfMajority(Set<PeerId> voters) {
+        List<PeerId> lost = among(voters, conditions::hasLostStorage);
+        if (!isTooMany(lost, voters)) {
+            return Optional.empty();
+        }
+        List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
+        return Optional.of(new Step.Wait("the majority is lost"
+                + (founding.isEmpty()
+                        ? ": "
+                        : ", unless " + founding
+                                + " complete the founding, for which all founders must reach each other."
+                                + " If they can, ")
+                + lost + " of " + voters + " have lost their data. Give them their disks back. Otherwise stop all"
+                + " processes, and run consenso recover on one that has its data, or restore a backup"));
+    }
+
+    /** Returns whether the voters have no majority without these. */
+    private static boolean isTooMany(List<PeerId> missing, Set<PeerId> voters) {
+        return 2 * missing.size() >= voters.size();
     }
 
     /** Ends a change that cannot complete, because it would keep the group from all others. */
@@ -75,35 +126,53 @@ final class Steering {
                         || (now.report(peer).isPresent()
                                 ? !conditions.isUsable(peer)
                                 : !now.heardLately().contains(peer)));
+        List<PeerId> behind = among(change.voters(), peer -> !conditions.isHealthy(peer));
         if (!change.isDecided() && !failed.isEmpty()) {
             return new Step.Change("stops adding " + failed, members.withoutChange());
+        } else if (!change.isDecided() && isTooMany(among(behind, members::isVoter), change.voters())) {
+            return new Step.Change(
+                    "stops the change to " + change.voters() + ", which have no healthy majority",
+                    members.withoutChange());
         }
-        List<PeerId> behind = among(change.voters(), peer -> !conditions.isHealthy(peer));
         return new Step.Wait("changes the voters to " + change.voters()
                 + (behind.isEmpty() ? "" : ": " + conditions.describe(behind)));
     }
 
     /** The group tolerates at least as many failures without these members. */
-    private Optional<Step> removeUseless() {
-        Set<PeerId> all = members.members().keySet();
-        return first(all, conditions::hasLostStorage)
-                .map(peer -> remove(peer, "has lost its data"))
-                .or(() -> first(all, peer -> !wanted.contains(peer) && !conditions.isHealthy(peer) && mayLeave(peer))
-                        .map(peer -> remove(peer, "is not wanted")));
+    private List<Step> removeUseless() {
+        List<PeerId> all = among(members.members().keySet(), this::mayLeave);
+        return Stream.concat(
+                        all.stream()
+                                .filter(conditions::hasLostStorage)
+                                .map(peer -> remove(peer, conditions.describe(peer))),
+                        all.stream()
+                                .filter(peer -> !wanted.contains(peer) && !conditions.isHealthy(peer))
+                                .map(peer -> remove(peer, "is not wanted")))
+                .toList();
     }
 
     /** At most half of the voters can be witnesses. */
     private boolean mayLeave(PeerId peer) {
         return members.isWitness(peer)
+                || !members.isVoter(peer)
                 || 2 * members.witnesses().size() < members.voters().size();
     }
 
-    private Optional<Step> add() {
-        List<PeerId> missing =
-                among(wanted.members().keySet(), peer -> !members.isVoter(peer) && conditions.isUsable(peer));
-        return first(missing, peer -> !now.says(peer, Report::isWitness))
-                .or(() -> missing.stream().findFirst())
-                .map(peer -> new Step.Change("adds " + peer, with(members, peer, now.says(peer, Report::isWitness))));
+    private boolean isSurplusWitness(PeerId peer) {
+        return !members.isVoter(peer)
+                && conditions.isUsable(peer)
+                && now.says(peer, Report::isWitness)
+                && 2 * members.witnesses().size() >= members.voters().size();
+    }
+
+    private List<Step> add() {
+        return wanted.members().keySet().stream()
+                .filter(peer -> !members.isVoter(peer) && conditions.isUsable(peer) && !isSurplusWitness(peer))
+                .filter(peer -> !members.contains(peer) || !conditions.hasLostStorage(peer))
+                .sorted(Comparator.comparing(peer -> now.says(peer, Report::isWitness)))
+                .<Step>map(peer ->
+                        new Step.Change("adds " + peer, with(members, peer, now.says(peer, Report::isWitness))))
+                .toList();
     }
 
     /** With stored addresses, the members find each other even while the source fails. */
@@ -120,23 +189,27 @@ final class Steering {
                 : Optional.of(new Step.Change("stores the addresses of " + moved, next));
     }
 
-    /** A healthy member stays until the wanted ones can do without it. */
-    private Optional<Step> awaitWanted() {
-        List<PeerId> lacking =
-                among(wanted.members().keySet(), peer -> !members.isVoter(peer) || !conditions.isHealthy(peer));
-        return lacking.isEmpty() ? Optional.empty() : Optional.of(new Step.Wait(conditions.describe(lacking)));
+    private Step awaitWanted(List<PeerId> lacking) {
+        Predicate<PeerId> isBarred = peer -> isSurplusWitness(peer)
+                || (members.contains(peer) && conditions.hasLostStorage(peer) && !mayLeave(peer));
+        return new Step.Wait(
+                lacking.stream().allMatch(isBarred)
+                        ? "cannot add " + lacking.get(0) + ", because at most half of the voters can be witnesses;"
+                                + " take a witness from the wanted members, or add a member with data"
+                        : conditions.describe(lacking));
     }
 
-    private Optional<Step> removeHealthy() {
+    private List<Step> removeHealthy() {
         List<PeerId> unwanted = among(members.members().keySet(), peer -> !wanted.contains(peer));
         if (leader.filter(unwanted::contains).isPresent()) {
-            return Optional.of(first(wanted.members().keySet(), peer -> !members.isWitness(peer))
-                    .<Step>map(Step.HandOver::new)
-                    .orElseGet(() -> new Step.Wait("all wanted members are witnesses; add one with data")));
+            List<PeerId> successors = among(wanted.members().keySet(), peer -> !members.isWitness(peer));
+            return successors.isEmpty()
+                    ? List.of(new Step.Wait("all wanted members are witnesses; add one with data"))
+                    : successors.stream().<Step>map(Step.HandOver::new).toList();
         }
-        return first(unwanted, members::isWitness)
-                .or(() -> unwanted.stream().findFirst())
-                .map(peer -> remove(peer, "is not wanted"));
+        return first(unwanted, members::isWitness).or(() -> unwanted.stream().findFirst()).stream()
+                .map(peer -> remove(peer, "is not wanted"))
+                .toList();
     }
 
     private Step remove(PeerId peer, String reason) {

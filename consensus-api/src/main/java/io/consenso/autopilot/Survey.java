@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
 import io.consenso.autopilot.proto.Inquiry;
 import io.consenso.runtime.Node;
 import io.consenso.spi.Frame;
@@ -30,6 +31,9 @@ final class Survey implements Transport.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(Survey.class);
     private static final int FRAME_BYTES_MAX = 256 << 10;
 
+    /** For how many rounds of own questions a question of a peer is remembered. */
+    private static final int ASKER_ROUNDS = 6;
+
     private final Transport transport;
     private final String channel;
     private final long asker;
@@ -37,6 +41,7 @@ final class Survey implements Transport.Receiver {
 
     // Guarded by this.
     private final Map<PeerId, Answer> answers = new TreeMap<>();
+    private final Map<PeerId, Integer> askers = new TreeMap<>();
     private Set<PeerId> asked = Set.of();
     private Optional<PeerId> firstWithGroup = Optional.empty();
     private boolean isInvalidLogged;
@@ -57,6 +62,8 @@ final class Survey implements Transport.Receiver {
         synchronized (this) {
             asked = peers;
             answers.keySet().retainAll(peers);
+            askers.replaceAll((peer, rounds) -> rounds - 1);
+            askers.values().removeIf(rounds -> rounds == 0);
         }
         Frame question = frame(Inquiry.newBuilder().setAsker(asker).setAskedAtNanos(nowNanos));
         peers.forEach(peer -> transport.send(channel, peer, question));
@@ -73,7 +80,12 @@ final class Survey implements Transport.Receiver {
                 throw new IllegalArgumentException("it has " + frame.length() + " bytes");
             }
             Inquiry inquiry = Inquiry.parseFrom(frame.asByteBuffer());
-            note(from, inquiry, Report.decode(inquiry.getState()));
+            Report report = Report.decode(inquiry.getState());
+            // The group that a founder meets is usually its own, which it must be able to complete.
+            if (report.hasGroup() && firstWithGroup().isEmpty() && own.get().phase() != Phase.FOUNDING) {
+                meetGroup(from);
+            }
+            note(from, inquiry, report);
             if (!inquiry.getAnswer()) {
                 transport.send(channel, from, frame(inquiry.toBuilder().setAnswer(true)));
             }
@@ -82,9 +94,14 @@ final class Survey implements Transport.Receiver {
         }
     }
 
+    private synchronized void meetGroup(PeerId from) {
+        firstWithGroup = firstWithGroup.or(() -> Optional.of(from));
+    }
+
     private synchronized void note(PeerId from, Inquiry inquiry, Report report) {
-        if (report.hasGroup() && firstWithGroup.isEmpty()) {
-            firstWithGroup = Optional.of(from);
+        boolean hasRoom = askers.size() < WantedReader.MEMBERS_MAX || askers.containsKey(from);
+        if (!inquiry.getAnswer() && report.standing().founders().isPresent() && hasRoom) {
+            askers.put(from, ASKER_ROUNDS);
         }
         if (inquiry.getAnswer() && inquiry.getAsker() == asker && asked.contains(from)) {
             answers.merge(
@@ -108,7 +125,12 @@ final class Survey implements Transport.Receiver {
         return recent;
     }
 
-    /** Returns the first peer since the start that has shown that a group exists. */
+    /** Returns the peers that have asked lately, and belong to a group or found one. */
+    synchronized Set<PeerId> askers() {
+        return Set.copyOf(askers.keySet());
+    }
+
+    /** Returns the first peer since the start that has shown that a group exists, unless this process was founding one. */
     synchronized Optional<PeerId> firstWithGroup() {
         return firstWithGroup;
     }

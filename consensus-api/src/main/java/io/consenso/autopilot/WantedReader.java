@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class WantedReader {
     static final int MEMBERS_MAX = 100;
 
+    private final String name;
     private final WantedMembers source;
     private final Transport transport;
     private final Host host;
@@ -34,6 +35,7 @@ final class WantedReader {
             SortedMap<PeerId, String> members, Optional<String> failure, long sinceNanos, long atNanos) {}
 
     WantedReader(String name, WantedMembers source, Node node, AutopilotOptions options) {
+        this.name = name;
         this.source = source;
         this.options = options;
         transport = node.transport();
@@ -44,12 +46,7 @@ final class WantedReader {
     }
 
     void start() {
-        lane.defer(this::repeat);
-    }
-
-    private void repeat() {
-        read();
-        lane.after(options.interval().toNanos(), this::repeat);
+        new Repetition(name, lane, options.interval(), this::read).start();
     }
 
     /** Returns a future that completes after a read that begins after this call. */
@@ -71,7 +68,7 @@ final class WantedReader {
             connect(members, before);
             boolean isSame = before.failure().isEmpty() && members.equals(before.members());
             last = new Reading(members, Optional.empty(), isSame ? before.sinceNanos() : host.nanoTime(), began);
-        } catch (Exception | LinkageError e) {
+        } catch (Throwable e) {
             last = new Reading(before.members(), Optional.of(ForeignText.reason(e)), began, began);
         }
     }

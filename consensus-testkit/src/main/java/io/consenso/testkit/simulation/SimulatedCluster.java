@@ -184,6 +184,14 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
                 .filter(last -> replica(peer).equals(Optional.of(last.replica())));
     }
 
+    /** Calls {@link Autopilot#close} on this member. The future fails if the member is down or crashes meanwhile. */
+    public CompletableFuture<Boolean> closeAutopilot(PeerId peer) {
+        return call(peer, replica -> {
+            autopilot(peer).ifPresent(Autopilot::close);
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
     /** Makes these members witnesses. Call this before the start. */
     public SimulatedCluster<S> witnesses(PeerId... peers) {
         witnesses = Set.of(peers);

@@ -18,6 +18,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -119,6 +120,107 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
+    void aLostDiskDoesNotStrandAFounderThatLacksItsConfirmation() {
+        onlyTheFirstIsAMember();
+        pilotOptions = pilotOptions.withMayFound(false);
+        wipe(2);
+        simulation.network().unfilter();
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
+    void aProcessThatHasHelpedAFounderHelpsNoSecondGroup() {
+        onlyTheFirstIsAMember();
+        wipe(2);
+        runUntil(() -> phase(2) == Phase.FOUNDING);
+        wipe(1, 3);
+        simulation.network().unfilter();
+        simulation.run(LONG);
+        assertThat(List.of(phase(1), phase(3))).containsOnly(Phase.EMPTY);
+        assertThat(advice(1)).contains("n2 has met a group");
+    }
+
+    @Test
+    void twoFoundersContinueAfterTheOnlyMemberHasLostItsDisk() {
+        onlyTheFirstIsAMember();
+        run(5_000);
+        assertThat(advice(1)).startsWith("the majority is lost, unless [n2, n3] complete the founding");
+        wipe(1);
+        simulation.network().unfilter();
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
+    void foundersThatHaveLeftHelpNoStrandedOne() {
+        piloted(4, 1, 1, 2, 3);
+        boot(1, 2, 3, 4);
+        awaitVoters(1, 2, 3);
+        want(4);
+        awaitVoters(4);
+        want(1, 2, 3, 4);
+        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        wipe(1, 2, 3);
+        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
+        run(10_000);
+        assertThat(List.of(phase(2), phase(3))).containsOnly(Phase.EMPTY);
+    }
+
+    @Test
+    void theFirstFoundersCount() {
+        piloted(3, 1, 1, 2, 3);
+        boot(1);
+        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2))));
+        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1))));
+        run(1_000);
+        assertThat(phase(1)).isEqualTo(Phase.FOUNDING);
+        assertThat(replica(n(1)).standing().founders()).contains(Membership.of(ids(1, 2)));
+    }
+
+    @Test
+    void aFounderWithFixedVotersCannotSwitchBeforeTheGroupIsFormed() {
+        prepare(3, 1);
+        cluster.crash(n(3));
+        ids(1, 2).forEach(peer -> node(peer).start());
+        run(2_000);
+        usePilots();
+        want(1);
+        cluster.crash(n(1));
+        boot(1);
+        assertThat(cluster.halted().get(n(1))).hasMessageContaining("has begun to form a group with [n2]");
+    }
+
+    /** The others get no confirmations. */
+    private void onlyTheFirstIsAMember() {
+        piloted(3, 1, 1, 2, 3);
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        !to.equals(n(1)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
+                                ? Verdict.DROP
+                                : Verdict.DELIVER);
+        boot(1, 2, 3);
+        runUntil(() -> phase(1) == Phase.MEMBER);
+    }
+
+    @Test
+    void answersFromBeforeTheFoundingRemoveNoFounder() {
+        pilotOptions = pilotOptions.withInterval(Duration.ofSeconds(2));
+        piloted(3, 1, 1, 2, 3);
+        // The last answers of n3 say that it is empty, after the others have begun. It does not lead.
+        simulation
+                .network()
+                .filter((from, to, group, frame) -> from.equals(n(3))
+                                && phase(3) != Phase.EMPTY
+                                && (!group.equals(GROUP) || Envelope.Kind.ENGINE.isOf(frame))
+                        ? Verdict.DROP
+                        : Verdict.DELIVER);
+        boot(1, 2, 3);
+        ids(1, 2).forEach(peer -> node(peer).run(() -> replica(peer).found(Membership.of(ids(1, 2, 3)))));
+        run(30_000);
+        assertThat(voterSets).containsExactly(ids(1, 2, 3));
+    }
+
+    @Test
     void aFoundingThatHasBegunCompletesAlthoughTheListChanges() {
         piloted(4, 1, 1, 2, 3);
         boot(1, 2, 3, 4);
@@ -177,6 +279,59 @@ class AutopilotFoundingTest extends PilotedTest {
         boot(1);
         awaitVoters(1, 2, 3);
         assertThat(texts(n(3))).containsExactly("first");
+    }
+
+    @Test
+    void aBackupNeitherJoinsNorFoundsWithOthers() {
+        options.servesClients(true);
+        formed(4, 1, 2, 3);
+        restoreFrom(backup()).add(n(4));
+        wipe(4);
+        assertThat(failureOf(cluster.changeMembership(leader(), members -> members.withVoter(n(4), "n4"))))
+                .hasMessageContaining("no answer from [n4]");
+        assertThat(phase(4)).isEqualTo(Phase.RESTORED);
+        assertThatThrownBy(() -> replica(n(4)).found(Membership.of(ids(3, 4))))
+                .hasMessageContaining("must be the only founder");
+    }
+
+    @Test
+    void aBackupWaitsAcrossRestarts() {
+        options.servesClients(true);
+        formed(3, 1, 2, 3);
+        restoreFrom(backup()).add(n(1));
+        wipe(1);
+        for (int start = 0; start < 3; start++) {
+            run(5_000);
+            assertThat(phase(1)).isEqualTo(Phase.RESTORED);
+            cluster.crash(n(1));
+            boot(1);
+        }
+        // No process that runs has data, but n2 and n3 may.
+        ids(1, 2, 3).forEach(cluster::crash);
+        wipe(2);
+        boot(1);
+        simulation.run(LONG);
+        assertThat(phase(1)).isEqualTo(Phase.RESTORED);
+        wipe(3);
+        runUntil(() -> phase(1) == Phase.MEMBER);
+        cluster.crash(n(1));
+        boot(1);
+        awaitVoters(1, 2, 3);
+        assertThat(texts(n(3))).containsExactly("first");
+    }
+
+    @Test
+    void aProcessOfAnotherGroupJoinsAfterItsDataIsDeleted() {
+        piloted(4, 1, 1, 2, 3);
+        lists.put(n(4), ids(4));
+        boot(1, 2, 3, 4);
+        awaitVoters(4);
+        awaitVoters(1, 2, 3);
+        want(1, 2, 3, 4);
+        assertUnchanged(n(1));
+        assertThat(advice(1)).startsWith("n4 has the data of another group");
+        wipe(4);
+        awaitVoters(1, 2, 3, 4);
     }
 
     @Test

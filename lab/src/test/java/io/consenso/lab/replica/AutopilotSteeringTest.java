@@ -8,7 +8,6 @@ import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
-import io.consenso.autopilot.Autopilot;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +115,23 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     @Test
+    void waitsWhileTheMajorityDoesNotAnswer() {
+        formed(4, 1, 2, 3);
+        PeerId leader = leader();
+        want(1, 2, 3, 4);
+        run(1_000);
+        List<PeerId> followers = others(leader, n(4));
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        followers.contains(from) && !group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        run(4_000);
+        boot(4);
+        assertUnchanged(leader);
+        assertThat(replica(leader).advice().orElseThrow()).startsWith("waits for a healthy majority");
+    }
+
+    @Test
     void ignoresAListThatLastsOnlyAMoment() {
         formed(3, 1, 2, 3);
         Membership before = cluster.status(n(1)).membership();
@@ -203,10 +219,6 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     private CompletableFuture<Boolean> stop(PeerId peer) {
-        Autopilot autopilot = cluster.autopilot(peer).orElseThrow();
-        return node(peer).call(() -> {
-            autopilot.close();
-            return CompletableFuture.completedFuture(true);
-        });
+        return cluster.closeAutopilot(peer);
     }
 }
