@@ -85,6 +85,11 @@ public record FaultSchedule(List<Fault> faults) {
         return new Faults(target(cluster), this, false);
     }
 
+    /** As {@link #applyTo(SimulatedCluster)}, but for a group with an autopilot. */
+    public Faults applyTo(SimulatedCluster<?> cluster, ListOperator operator) {
+        return new Faults(new PilotedGroup(cluster, operator), this, false);
+    }
+
     /**
      * As {@link #applyTo(SimulatedCluster)}, but for one or more groups on the same nodes, whose members may change. Some
      * nodes that leave stay as learners, and some disks are replaced with {@code replaceStorage}. Faults of the leader, of

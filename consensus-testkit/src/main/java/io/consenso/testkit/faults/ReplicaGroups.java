@@ -211,13 +211,15 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public void transferLeadership(PeerId to) {
-        List<PeerId> peers = first.peers();
+        groups.forEach(group -> transferLeadership(group, to));
+    }
+
+    static void transferLeadership(SimulatedCluster<?> group, PeerId to) {
+        List<PeerId> peers = group.peers();
         PeerId next = peers.get((peers.indexOf(to) + 1) % peers.size());
-        for (SimulatedCluster<?> group : groups) {
-            group.leader().ifPresent(leader -> {
-                var unused = group.transferLeadership(leader, leader.equals(to) ? next : to);
-            });
-        }
+        group.leader().ifPresent(leader -> {
+            var unused = group.transferLeadership(leader, leader.equals(to) ? next : to);
+        });
     }
 
     @Override

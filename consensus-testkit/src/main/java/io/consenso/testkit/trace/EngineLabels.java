@@ -29,6 +29,8 @@ record EngineLabels<M>(EngineFactory.Codec<M> codec, Function<? super M, String>
             return "ClientRequest";
         } else if (group.startsWith(Transport.TO_CLIENT)) {
             return "ClientReply";
+        } else if (group.startsWith("autopilot/")) {
+            return "Inquiry";
         }
         if (frame.length() < PREFIX) {
             return UNKNOWN;

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ final class Group<S extends ReplicatedState> {
     private final Map<PeerId, CheckedMachine<S>> machines = new HashMap<>();
 
     private @Nullable Faults faults;
+    private UnaryOperator<EngineFactory<?>> watcher = UnaryOperator.identity();
 
     /** Creates a group with this engine and these state machines. */
     interface NewCluster {
@@ -110,13 +112,18 @@ final class Group<S extends ReplicatedState> {
                 .host((node, host) -> application.host(host));
         disks = new StateDisks(nodes, kind, simulation.random("state disks/" + cluster.name()));
         observer = observer();
-        cluster.engine(peer -> observed(trial.engine(environment.limits(setup(peer))), peer));
+        cluster.engine(peer -> watcher.apply(observed(trial.engine(environment.limits(setup(peer))), peer)));
         trial.equip(cluster);
     }
 
     /** Sets the faults that affect the nodes, before they start. */
     void suffers(Faults injected) {
         faults = injected;
+    }
+
+    /** Wraps the engines, before the nodes start. */
+    void watchEngines(UnaryOperator<EngineFactory<?>> wrap) {
+        watcher = wrap;
     }
 
     /** Call this before the disk of a node is replaced by an empty one. */

@@ -53,6 +53,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     private final SimulatedCluster<ReplicatedState> cluster;
     private final BudgetCheck budgets;
+    private final Optional<AutopilotChecks> autopilot;
     private final long startedNanos = System.nanoTime();
     private boolean formsWithoutLate;
 
@@ -100,6 +101,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 nodes,
                 environment,
                 groups.stream().map(GroupChecks::cluster).toList());
+        autopilot = trial.hasAutopilot()
+                ? Optional.of(new AutopilotChecks(first, environment, verdict, options))
+                : Optional.empty();
     }
 
     private boolean letsNodesLeave() {
@@ -162,8 +166,31 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (environment.hasLongReplies()) {
             watchSnapshots();
         }
-        verdict.pass(trial.faultyFor());
+        if (outlastsFaults()) {
+            recovers(feeds);
+        }
+        groups.forEach(GroupChecks::requireRightHistory);
+        return report();
+    }
+
+    /** Returns false if a group with an autopilot has lost too many disks to go on. */
+    private boolean outlastsFaults() {
+        if (autopilot.isEmpty()) {
+            verdict.pass(trial.faultyFor());
+            mend();
+            return true;
+        }
+        if (!autopilot.get().pass(trial.faultyFor())) {
+            return false;
+        }
         mend();
+        boolean goesOn = autopilot.get().reachesWantedMembers();
+        // Each addition may have installed snapshots.
+        first.costs().mended();
+        return goesOn;
+    }
+
+    private void recovers(List<FeedChecks> feeds) {
         RecoveryChecks<S> recovery = new RecoveryChecks<>(trial, environment, nodes, groups);
         long settledAt = recovery.serves();
         recovery.servesWithoutItsLeader(settledAt);
@@ -180,8 +207,6 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         new DigestChecks<>(trial, nodes, first).run();
         closes();
         budgets.requireEmpty();
-        groups.forEach(GroupChecks::requireRightHistory);
-        return report();
     }
 
     private void start() {
@@ -192,12 +217,10 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
             node.workTakes(Work.WRITE_SNAPSHOT, environment.state().writing());
             node.workTakes(Work.RESTORE, environment.state().restoring());
         }
-        cluster.listener(simulation.trace()::listener)
-                .onDiskReplaced(peer -> groups.forEach(group -> group.group().diskLost(peer)));
+        cluster.listener(simulation.trace()::listener).onDiskReplaced(this::diskLost);
         List<SimulatedCluster<ReplicatedState>> clusters =
                 groups.stream().map(GroupChecks::cluster).toList();
-        mayFormWithoutLate(clusters);
-        Faults faults = changesMembers ? schedule.applyToAll(clusters) : schedule.applyTo(cluster);
+        Faults faults = autopilot.map(checks -> checks.start(schedule, trial)).orElseGet(() -> withOperator(clusters));
         groups.forEach(group -> group.group().suffers(faults));
         nodes.library().start(clusters, trial.faultyFor());
         nodes.remote()
@@ -208,6 +231,16 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         if (machines.hasViews()) {
             new LocalScans(cluster, nodes.application()).start();
         }
+    }
+
+    private Faults withOperator(List<SimulatedCluster<ReplicatedState>> clusters) {
+        mayFormWithoutLate(clusters);
+        return changesMembers ? schedule.applyToAll(clusters) : schedule.applyTo(cluster);
+    }
+
+    private void diskLost(PeerId peer) {
+        groups.forEach(group -> group.group().diskLost(peer));
+        autopilot.ifPresent(checks -> checks.diskLost(peer));
     }
 
     /** If some replicas start late, the others form the groups without them in half of the runs. */
@@ -257,6 +290,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                         .mapToLong(group -> group.group().disks().interruptions())
                         .sum()
                 + (changesMembers ? 0 : faults().replacements())
+                + autopilot.map(AutopilotChecks::causesOfElections).orElse(0L)
                 + nodes.library().upgrades()
                 + nodes.application().timesOutOfThreads()
                 + faults().injected().values().stream()
@@ -337,6 +371,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         Map<String, Long> effects = new TreeMap<>(nodes.application().effects());
         effects.putAll(first.clients().effects());
         effects.putAll(faults().effects());
+        autopilot.ifPresent(checks -> effects.putAll(checks.effects()));
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()
                     .mapToLong(node -> node.worked(what))

@@ -82,6 +82,7 @@ public final class Trial<S extends ReplicatedState> {
     private List<Integer> replicas = List.of(3, 5);
     private List<Integer> groups = List.of(1);
     private boolean hasWitness;
+    private boolean hasAutopilot;
     private List<Integer> clients = List.of(2, 4, 8);
     private Workload workload = Workload.commands(random -> Bytes.ofLong(random.nextLong()));
     private Optional<Supplier<? extends Model<?>>> model = Optional.empty();
@@ -190,6 +191,21 @@ public final class Trial<S extends ReplicatedState> {
 
     boolean hasWitness() {
         return hasWitness;
+    }
+
+    /**
+     * Starts each replica with an {@link io.consenso.autopilot.Autopilot}, and no operator changes the members. The list of
+     * the wanted members changes and differs between the processes, its sources fail, and unwanted processes are closed. With
+     * {@link FaultKind#LOST_DISK}, disks are also lost during the founding, and more of them than the group survives. Such a
+     * run ends after the autopilot has said so. Each run has one group, whose engine must allow any number of voters.
+     */
+    public Trial<S> withAutopilot() {
+        hasAutopilot = true;
+        return this;
+    }
+
+    boolean hasAutopilot() {
+        return hasAutopilot;
     }
 
     /** Sets the possible numbers of clients; each run draws one. Default: 2, 4 or 8. */
@@ -415,7 +431,7 @@ public final class Trial<S extends ReplicatedState> {
 
     /** Draws the number of groups of a run. */
     int groups(RandomGenerator random) {
-        return replacesStorage() ? 1 : groups.get(random.nextInt(groups.size()));
+        return replacesStorage() || hasAutopilot ? 1 : groups.get(random.nextInt(groups.size()));
     }
 
     /** Returns the observers. Their message type is not checked. */

@@ -124,6 +124,11 @@ public final class Simulate implements Callable<Integer> {
     private boolean witness;
 
     @Option(
+            names = "--autopilot",
+            description = "An autopilot founds the group and follows a list that changes, while volumes are lost.")
+    private boolean autopilot;
+
+    @Option(
             names = "--faulty-seconds",
             defaultValue = "20",
             description = "For how many virtual seconds each run injects faults; 20 by default.")
@@ -293,7 +298,11 @@ public final class Simulate implements Callable<Integer> {
                         + (replicas == null ? "" : " --replicas=" + replicas)
                         + (groups == null ? "" : " --groups=" + groups)
                         + (kinds.isEmpty() ? "" : " --faults=" + String.join(",", kinds))
-                        + (witness ? " --witness" : ""));
+                        + (witness ? " --witness" : "")
+                        + (autopilot ? " --autopilot" : ""));
+        if (autopilot) {
+            trial.withAutopilot().replicas(3, 4, 5, 6);
+        }
         if (witness) {
             trial.withWitness();
         }
