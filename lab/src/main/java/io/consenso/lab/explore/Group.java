@@ -51,6 +51,7 @@ final class Group {
     private final boolean isFeatured;
     private final Map<PeerId, FeedReader> readers = new HashMap<>();
     private final SimulatedCluster<LedgerMachine> cluster;
+    private final Autopilots autopilots;
     private final Consumer<String> events;
     private final Consumer<Violation> violations;
     private final List<History> histories = new ArrayList<>();
@@ -84,6 +85,10 @@ final class Group {
             cluster.listener(trace::listener);
         }
         cluster.nodes().forEach(node -> node.disk().options(INSTANT));
+        autopilots = new Autopilots(this, script.founders());
+        if (script.hasAutopilot()) {
+            autopilots.install();
+        }
     }
 
     private void beginHistory(Nodes founders) {
@@ -150,6 +155,10 @@ final class Group {
 
     SimulatedCluster<LedgerMachine> cluster() {
         return cluster;
+    }
+
+    Autopilots autopilots() {
+        return autopilots;
     }
 
     Simulation simulation() {
@@ -296,7 +305,11 @@ final class Group {
                                 .map(Replica::status)
                                 .map(status -> status.role() + " epoch " + status.epoch() + " commit "
                                         + status.commitIndex() + " " + status.membership())
-                                .orElse("down"))
+                                .orElse("down")
+                        + cluster.replica(peer)
+                                .flatMap(Replica::advice)
+                                .map(advice -> " (" + advice + ")")
+                                .orElse(""))
                 .collect(Collectors.joining("; "));
     }
 }

@@ -48,10 +48,11 @@ final class Injector {
     }
 
     /** A frame belongs to the phase in which it is sent. */
-    boolean loses(PeerId from, PeerId to, Bytes frame) {
+    boolean loses(PeerId from, PeerId to, String name, Bytes frame) {
         for (Condition condition : holding) {
             if (condition.covers(from, to)
-                    && (condition.message().isEmpty() || kindOf(labels, frame).equals(condition.message()))) {
+                    && (condition.message().isEmpty()
+                            || kindOf(labels, name, frame).equals(condition.message()))) {
                 return true;
             }
         }
@@ -59,8 +60,8 @@ final class Injector {
     }
 
     /** Returns the name of the message in a frame, such as {@code Accept}. */
-    static String kindOf(FrameLabels labels, Bytes frame) {
-        return labels.label(Group.NAME, frame).split(" ", 2)[0];
+    static String kindOf(FrameLabels labels, String name, Bytes frame) {
+        return labels.label(name, frame).split(" ", 2)[0];
     }
 
     private void delayLinks(Nodes late) {

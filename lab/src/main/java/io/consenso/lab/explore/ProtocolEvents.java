@@ -43,6 +43,10 @@ final class ProtocolEvents {
         return committed;
     }
 
+    boolean hasCommitted() {
+        return commitIndex > 0;
+    }
+
     /** Returns the committed membership, and those that may still follow it because a replica has appended them. */
     List<Membership> inPlay() {
         return Stream.concat(Stream.of(committed), uncommitted.stream()).toList();

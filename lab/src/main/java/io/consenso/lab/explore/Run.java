@@ -120,7 +120,10 @@ final class Run {
         network.filter(this::decide);
         group.cluster().nodes().forEach(SimulatedNode::start);
         if (!script.has(Step.Form.class)) {
-            Operator founder = new Operator(group, List.of(new Step.HandOver(Nodes.peer(1))), event -> {});
+            Step handOver = new Step.HandOver(Nodes.peer(1));
+            Step reach = new Step.Reach(script.founders());
+            Operator founder = new Operator(
+                    group, script.hasAutopilot() ? List.of(reach, handOver) : List.of(handOver), event -> {});
             founder.start();
             require(Violation.Promise.RECOVERY, "n1 does not become the leader", founder::isDone);
             clients.writeEverywhere();
@@ -158,7 +161,9 @@ final class Run {
             simulation.note("all faults end");
             injector.begin(Fault.END);
         }
-        if (explored.hitBy(Condition.Kind.EMPTY).isEmpty()) {
+        if (script.hasAutopilot()) {
+            awaitAutopilots();
+        } else if (explored.hitBy(Condition.Kind.EMPTY).isEmpty()) {
             await(operator::isDone, LIMIT);
             if (!operator.isDone() && !lacksDamagedVoter()) {
                 fail(Violation.Promise.RECOVERY, operator.step() + " does not complete");
@@ -177,6 +182,23 @@ final class Run {
                         .toList();
                 fail(Violation.Promise.RECOVERY, silent + " do not serve after all faults have ended");
             }
+        }
+    }
+
+    /** The autopilots also replace empty disks. If they cannot, they say why. */
+    private void awaitAutopilots() {
+        Autopilots autopilots = group.autopilots();
+        BooleanSupplier isOver = () -> (operator.isDone() && autopilots.haveReached(script.goal()))
+                || (autopilots.tellOfLoss() && !availability.isPromised(List.of()));
+        long end = simulation.now() + LIMIT.toNanos();
+        do {
+            await(() -> false, Autopilots.INTERVAL);
+        } while (violation.isEmpty() && !isOver.getAsBoolean() && simulation.now() < end);
+        if (!isOver.getAsBoolean()) {
+            fail(Violation.Promise.RECOVERY, "the autopilots neither reach " + script.goal() + " nor lack a majority");
+        } else if (!availability.isPromised(List.of())) {
+            // Long enough for a second group, which the clients would notice.
+            await(() -> false, Phases.SILENCE);
         }
     }
 
@@ -245,18 +267,19 @@ final class Run {
     }
 
     private FrameFilter.Verdict decide(PeerId from, PeerId to, String name, Bytes frame) {
-        if (!isCounting || !name.equals(Group.NAME)) {
+        boolean isOfGroup = name.equals(Group.NAME);
+        if (!isCounting || !(isOfGroup || name.equals(Autopilots.CHANNEL))) {
             return FrameFilter.Verdict.DELIVER;
         }
         // Other frames than these are rare.
-        if (!ENGINE.isOf(frame) && !FORWARD.isOf(frame)) {
-            group.history().events().once("first " + Injector.kindOf(labels, frame));
+        if (isOfGroup && !ENGINE.isOf(frame) && !FORWARD.isOf(frame)) {
+            group.history().events().once("first " + Injector.kindOf(labels, name, frame));
         }
         if (messages != null) {
-            messages.accept(
-                    Condition.of(Condition.Kind.LOSE, Nodes.of(from), Nodes.of(to), Injector.kindOf(labels, frame)));
+            messages.accept(Condition.of(
+                    Condition.Kind.LOSE, Nodes.of(from), Nodes.of(to), Injector.kindOf(labels, name, frame)));
         }
-        return injector.loses(from, to, frame) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER;
+        return injector.loses(from, to, name, frame) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER;
     }
 
     private void onEvent(String event) {

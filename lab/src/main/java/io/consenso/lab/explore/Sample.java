@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 
 /**
  * Visits the cases of a family in an order that the seed determines, each once. Of symmetric cases, it returns only
- * one. It leaves out those in which all founders lose their disks.
+ * one. It leaves out those in which all founders lose their disks and form the group again.
  */
 final class Sample {
     private static final int MIXING_ROUNDS = 4;

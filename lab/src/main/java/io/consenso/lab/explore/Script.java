@@ -29,7 +29,21 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
             of("remove-witness", 4, 3, change(Nodes.of(4), Nodes.of(3))).witness(3),
             of("sleep", 3, 3, new Step.Idle()).alike(Nodes.of(2, 3)),
             of("raise-version", 3, 3, upgrade(2), upgrade(3), upgrade(1), new Step.AwaitVersion(), new Step.Compact()),
-            of("restore", 4, 3, new Step.BackUp(), new Step.Restore(Nodes.peer(3)), change(Nodes.of(4), Nodes.NONE)));
+            of("restore", 4, 3, new Step.BackUp(), new Step.Restore(Nodes.peer(3)), change(Nodes.of(4), Nodes.NONE)),
+            of("auto-found", 3, 3, new Step.Form(), new Step.Reach(THREE)).alike(THREE),
+            piloted("auto-grow-3-5", 5, 3, Nodes.first(5)).alike(Nodes.of(2, 3)),
+            piloted("auto-shrink-3-1", 3, 3, Nodes.of(3)),
+            piloted("auto-replace-all", 6, 3, Nodes.of(4, 5, 6)),
+            of("auto-replace-disk", 3, 3, new Step.LoseDisk(Nodes.peer(3)), new Step.Reach(THREE)),
+            of(
+                    "auto-lists-differ",
+                    4,
+                    3,
+                    new Step.Want(Nodes.of(1, 2, 4), Nodes.of(1, 4)),
+                    new Step.Want(Nodes.of(3), Nodes.of(3)),
+                    new Step.Linger(),
+                    new Step.Want(Nodes.of(1, 2, 4), Nodes.first(4)),
+                    new Step.Reach(Nodes.of(1, 2, 4))));
 
     /** Throws {@link IllegalArgumentException}, which lists the valid names. */
     static Script named(String name) {
@@ -42,6 +56,11 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
 
     private static Script of(String name, int nodes, int founders, Step... steps) {
         return new Script(name, Nodes.first(nodes), Nodes.first(founders), Nodes.NONE, List.of(), List.of(steps));
+    }
+
+    /** Returns a script in which all autopilots get this list. They take its nodes in the order of their names. */
+    private static Script piloted(String name, int nodes, int founders, Nodes list) {
+        return of(name, nodes, founders, new Step.Want(list, Nodes.first(nodes)), new Step.Reach(list));
     }
 
     private static Step change(Nodes added, Nodes removed) {
@@ -64,9 +83,18 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
         return steps.stream().anyMatch(kind::isInstance);
     }
 
+    boolean hasAutopilot() {
+        return has(Step.Reach.class);
+    }
+
+    /** Returns the voters that the autopilots must reach in the end. */
+    Nodes goal() {
+        return ((Step.Reach) steps.get(steps.size() - 1)).voters();
+    }
+
     /**
      * Returns whether these empty disks include all founders of a group. Founders that all start empty cannot know of
-     * the earlier group, so they form a new one.
+     * the earlier group, so they form a new one, unless they have an autopilot.
      */
     boolean isFormedAgainBy(Nodes emptied) {
         Nodes lost = emptied;
@@ -77,6 +105,6 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
                 lost = lost.with(Nodes.of(loss.peer()));
             }
         }
-        return founders.without(lost).isEmpty();
+        return !hasAutopilot() && founders.without(lost).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.consenso.ReadMode;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -20,6 +21,12 @@ interface Step {
 
     private static CompletableFuture<Boolean> done(boolean isDone) {
         return CompletableFuture.completedFuture(isDone);
+    }
+
+    private static CompletableFuture<Boolean> after(Group group, Duration time) {
+        CompletableFuture<Boolean> passed = new CompletableFuture<>();
+        group.simulation().after(time, () -> passed.complete(true));
+        return passed;
     }
 
     private static CompletableFuture<Boolean> onLeader(
@@ -69,6 +76,31 @@ interface Step {
         }
     }
 
+    /** Gives the autopilots of some nodes another list. */
+    record Want(Nodes list, Nodes by) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.autopilots().want(list, by);
+            return done(true);
+        }
+    }
+
+    /** Waits for longer than the autopilots need to act on a list. */
+    record Linger() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return after(group, Autopilots.INTERVAL.multipliedBy(8));
+        }
+    }
+
+    /** Waits until the autopilots have brought the group to these voters. */
+    record Reach(Nodes voters) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return done(group.autopilots().haveReached(voters));
+        }
+    }
+
     /** Lets the leader take a snapshot, so that a replica without the log must fetch it. */
     record Compact() implements Step {
         @Override
@@ -111,9 +143,7 @@ interface Step {
     record Idle() implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            CompletableFuture<Boolean> idled = new CompletableFuture<>();
-            group.simulation().after(Group.SLEEP_AFTER.multipliedBy(4), () -> idled.complete(true));
-            return idled;
+            return after(group, Group.SLEEP_AFTER.multipliedBy(4));
         }
     }
 

@@ -42,7 +42,13 @@ class ExploreTest {
             Map.entry("remove-witness", ": [n1, n2, n4] committed"),
             Map.entry("sleep", "first Asleep"),
             Map.entry("raise-version", "version raised"),
-            Map.entry("restore", ": [n3, n4] committed"));
+            Map.entry("restore", ": [n3, n4] committed"),
+            Map.entry("auto-found", "first HelloConfirmed"),
+            Map.entry("auto-grow-3-5", ": [n1, n2, n3, n4] committed"),
+            Map.entry("auto-shrink-3-1", "n1 hands over"),
+            Map.entry("auto-replace-all", ": [n4, n5, n6] committed"),
+            Map.entry("auto-replace-disk", ": [n1, n2] committed"),
+            Map.entry("auto-lists-differ", ": [n1, n2, n4] committed"));
 
     @TestFactory
     Stream<DynamicTest> eachScriptReachesItsEvents() {

@@ -86,6 +86,12 @@ class SpaceTest {
     }
 
     @Test
+    void withAnAutopilotAllFoundersMayLoseTheirDisks() {
+        assertThat(Script.named("auto-grow-3-5").isFormedAgainBy(Nodes.first(5)))
+                .isFalse();
+    }
+
+    @Test
     void malformedFaultsAreRefused() {
         for (String text : List.of(
                 "down",
