@@ -98,7 +98,8 @@ public final class MutantSearch {
             String finding = scenario(classes, mutant.scenario().get());
             return new Outcome(mutant, mutant.scenario(), "scenario", finding, 0, since(start));
         }
-        boolean isOfRuntime = mutant.file().contains("/runtime/");
+        boolean isOfRuntime =
+                mutant.file().contains("/runtime/") || mutant.file().contains("/autopilot/");
         for (int spent = 1; spent <= budget; spent++) {
             long seed = firstSeed + spent - 1;
             String finding = isOfRuntime ? "" : bareEngines(classes, seed);

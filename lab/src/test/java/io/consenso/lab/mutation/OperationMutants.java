@@ -11,6 +11,27 @@ final class OperationMutants {
     static List<Mutant> all() {
         return List.of(
                 new Mutant(
+                                "forwarded-call-executed-again",
+                                "A forwarded call is executed at most once.",
+                                "io/consenso/runtime/Tickets.java",
+                                "if (ticket.reply == null) {",
+                                "if (ticket.reply == null || ticket.reply.isDone()) {")
+                        .foundBy("ForwardedCallTest#copiesOfACallAreNotExecutedEvenAfterARestartOfTheLeader"),
+                new Mutant(
+                                "call-of-a-removed-member-executed",
+                                "Only a member can forward a call.",
+                                "io/consenso/runtime/IncomingCalls.java",
+                                "now.membership().contains(from) && ",
+                                "")
+                        .foundBy("ForwardedCallTest#aRemovedMemberChangesNothing"),
+                new Mutant(
+                                "ready-before-it-has-caught-up",
+                                "A replica is ready only when it has caught up.",
+                                "io/consenso/runtime/CatchUp.java",
+                                "index >= goal",
+                                "goal != UNKNOWN")
+                        .foundBy("ReadinessTest#aRestartedMemberIsReadyOnlyWithAllThatWasCommittedBefore"),
+                new Mutant(
                                 "old-copy-of-a-disk-accepted",
                                 "A storage that lacks confirmed writes has no vote.",
                                 "io/consenso/runtime/ReplicaLog.java",
