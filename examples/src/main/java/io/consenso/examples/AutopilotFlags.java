@@ -13,6 +13,7 @@ import io.consenso.kubernetes.StatefulSetMembers;
 import io.consenso.runtime.Replica;
 import io.consenso.transport.netty.DnsMembers;
 import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.Resolver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -49,6 +50,19 @@ public final class AutopilotFlags {
      * @param options whether it may found a group
      */
     public record Settings(WantedMembers wanted, AutopilotOptions options) {
+        /** Returns the options for the transport, which finds the pods of a StatefulSet without waiting for DNS. */
+        public NettyOptions network(NettyOptions plain) {
+            if (!(wanted instanceof StatefulSetMembers pods)) {
+                return plain;
+            }
+            return plain.toBuilder()
+                    .resolver(address -> {
+                        Optional<InetSocketAddress> pod = pods.locate(address);
+                        return pod.isPresent() ? List.of(pod.get()) : Resolver.SYSTEM.resolve(address);
+                    })
+                    .build();
+        }
+
         /** Starts the replica with its autopilot. */
         public Autopilot start(Replica.Builder replica) throws IOException {
             return Autopilot.start(replica, wanted, options);

@@ -180,8 +180,10 @@ final class NodeCommand implements Callable<Integer> {
         if (freeBytesMin != null) {
             storage.freeBytesMin(freeBytesMin);
         }
+        NettyOptions plain = network.build();
+        Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
         return new KvNode.Settings(
-                network.build(),
+                piloted.map(each -> each.network(plain)).orElse(plain),
                 resp,
                 Optional.ofNullable(http),
                 data,
@@ -196,7 +198,7 @@ final class NodeCommand implements Callable<Integer> {
                 isSwitched,
                 nodeOptions(),
                 maxMemory == null ? OptionalLong.empty() : OptionalLong.of(maxMemory),
-                autopilot.settings(network.build()));
+                piloted);
     }
 
     private NodeOptions nodeOptions() {

@@ -83,8 +83,9 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         var factory = Protocol.named(engine).engine(Quantities.parseDuration(electionTimeout, TimeUnit.MILLISECONDS));
         ReplicaOptions options = options();
-        NettyOptions network = network();
-        Optional<AutopilotFlags.Settings> piloted = autopilot.settings(network);
+        NettyOptions plain = network();
+        Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
+        NettyOptions network = piloted.map(each -> each.network(plain)).orElse(plain);
         try (Parts parts = new Parts()) {
             Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data)));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));

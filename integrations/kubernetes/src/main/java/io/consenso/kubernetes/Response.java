@@ -19,7 +19,7 @@ import java.util.Map;
  * @param isLast whether the server closes the connection after it
  */
 record Response(int status, String body, boolean isLast) {
-    static final int BYTES_MAX = 64 << 10;
+    static final int BYTES_MAX = 1 << 20;
 
     /** Reads exactly one response. Fails if it is incomplete, invalid, or longer than {@link #BYTES_MAX}. */
     static Response read(InputStream in) throws IOException {

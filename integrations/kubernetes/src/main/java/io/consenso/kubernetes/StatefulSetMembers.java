@@ -11,7 +11,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,11 +22,12 @@ import java.util.regex.Pattern;
  * address {@code NAME-i.NAME.NAMESPACE.svc:PORT}. So the headless service needs the name of the StatefulSet, and the
  * ordinals must start at 0. The service account needs the verb {@code get} on {@code statefulsets/scale}.
  *
- * <p>Thread-safe. It keeps one connection to the API server.
+ * <p>Thread-safe. It keeps a connection to the API server for each of its two kinds of requests.
  */
 public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration POD_TIMEOUT = Duration.ofSeconds(1);
     private static final int REPLICAS_MAX = 100;
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
@@ -36,8 +39,17 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
     private final String namespace;
     private final int port;
     private final ApiClient api;
+    private final Pattern podName;
+    private final PodAddresses pods;
 
-    StatefulSetMembers(String name, int port, InetSocketAddress server, Path serviceAccount, Duration timeout)
+    StatefulSetMembers(
+            String name,
+            int port,
+            InetSocketAddress server,
+            Path serviceAccount,
+            Duration timeout,
+            Duration podTimeout,
+            LongSupplier nanoClock)
             throws IOException {
         this.name = label("StatefulSet", name);
         if (port < 1 || port > 65_535) {
@@ -47,6 +59,8 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
         ServiceAccount account = new ServiceAccount(serviceAccount);
         namespace = label("namespace", account.namespace());
         api = new ApiClient(server, account, timeout);
+        podName = Pattern.compile("(" + name + "-\\d{1,9})" + Pattern.quote(domain()));
+        pods = new PodAddresses(new ApiClient(server, account, podTimeout), namespace, nanoClock);
     }
 
     /**
@@ -79,7 +93,7 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
      */
     public static StatefulSetMembers at(String name, int port, InetSocketAddress server, Path serviceAccount)
             throws IOException {
-        return new StatefulSetMembers(name, port, server, serviceAccount, TIMEOUT);
+        return new StatefulSetMembers(name, port, server, serviceAccount, TIMEOUT, POD_TIMEOUT, System::nanoTime);
     }
 
     private static String label(String kind, String text) {
@@ -97,9 +111,28 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
         long replicas = replicas();
         for (int i = 0; i < replicas; i++) {
             String pod = name + "-" + i;
-            members.put(PeerId.of(pod), Addresses.format(pod + "." + name + "." + namespace + ".svc", port));
+            members.put(PeerId.of(pod), Addresses.format(pod + domain(), port));
         }
         return members;
+    }
+
+    private String domain() {
+        return "." + name + "." + namespace + ".svc";
+    }
+
+    /**
+     * Asks the API server where a member is, for the resolver of a transport. The DNS of a cluster may give the former
+     * address of a pod for 30 s. The service account needs the verb {@code get} on the pods. It asks at most twice per
+     * second for each pod.
+     *
+     * @return empty if the address is not that of a member, the pod has no IP address, or the server has failed or was
+     *     silent for 1 s within the last 5 s. Use DNS then
+     */
+    public Optional<InetSocketAddress> locate(InetSocketAddress member) {
+        Matcher pod = podName.matcher(member.getHostString());
+        return pod.matches()
+                ? pods.of(pod.group(1)).map(ip -> new InetSocketAddress(ip, member.getPort()))
+                : Optional.empty();
     }
 
     private long replicas() throws IOException {
@@ -132,10 +165,11 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
         };
     }
 
-    /** Closes the connection. A later read opens another one. */
+    /** Closes the connections. A later request opens another one. */
     @Override
     public void close() {
         api.disconnect();
+        pods.disconnect();
     }
 
     @Override

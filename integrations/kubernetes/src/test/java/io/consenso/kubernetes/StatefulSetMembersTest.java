@@ -10,11 +10,13 @@ import io.consenso.PeerId;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,7 @@ class StatefulSetMembersTest {
 
     private MockApiServer server;
     private StatefulSetMembers members;
+    private long nowNanos;
 
     @BeforeAll
     static void issue() throws Exception {
@@ -68,7 +71,7 @@ class StatefulSetMembersTest {
     }
 
     private StatefulSetMembers open(MockApiServer at, Duration timeout) throws IOException {
-        return new StatefulSetMembers("kv", 7000, at.address(), account, timeout);
+        return new StatefulSetMembers("kv", 7000, at.address(), account, timeout, timeout, () -> nowNanos);
     }
 
     private void write(String file, String content) throws IOException {
@@ -194,6 +197,48 @@ class StatefulSetMembersTest {
                 .withMessageContaining("does not contain a token")
                 .withMessageNotContaining("hidden");
         assertThat(server.connections).hasValue(0);
+    }
+
+    private Optional<String> locate(String host) {
+        return members.locate(InetSocketAddress.createUnresolved(host, 7001))
+                .map(found -> found.getAddress().getHostAddress() + " " + found.getPort());
+    }
+
+    private void answerPod(String status) {
+        server.answer(200, "{\"metadata\":{\"f:podIP\":{}},\"status\":{\"hostIP\":\"127.0.0.9\"" + status + "}}");
+    }
+
+    @Test
+    void theAddressOfAPodIsKeptForHalfASecond() {
+        answerPod(",\"podIP\":\"127.0.0.2\"");
+        assertThat(locate("kv-1.kv.shop.svc")).hasValue("127.0.0.2 7001");
+        assertThat(server.requestLines).startsWith("GET /api/v1/namespaces/shop/pods/kv-1 HTTP/1.1");
+        answerPod(",\"podIP\": \"::1\"");
+        assertThat(locate("kv-1.kv.shop.svc")).hasValue("127.0.0.2 7001");
+        nowNanos += PodAddresses.KEEP_NANOS;
+        assertThat(locate("kv-1.kv.shop.svc")).hasValue("0:0:0:0:0:0:0:1 7001");
+    }
+
+    @Test
+    void aPodThatIsMissingOrHasNoAddressIsNoFailure() {
+        server.answer(404, "{}");
+        assertThat(locate("kv-0.kv.shop.svc")).isEmpty();
+        answerPod("");
+        assertThat(locate("kv-1.kv.shop.svc")).isEmpty();
+        answerPod(",\"podIP\":\"127.0.0.2\"");
+        assertThat(locate("kv-2.kv.shop.svc")).isPresent();
+        assertThat(locate("kv-2.kv.other.svc")).isEmpty();
+        assertThat(locate("other-2.kv.shop.svc")).isEmpty();
+    }
+
+    @Test
+    void afterAFailureNoPodIsAskedForDuringAPause() {
+        server.answer(403, "{}");
+        assertThat(locate("kv-0.kv.shop.svc")).isEmpty();
+        answerPod(",\"podIP\":\"127.0.0.2\"");
+        assertThat(locate("kv-1.kv.shop.svc")).isEmpty();
+        nowNanos += PodAddresses.PAUSE_NANOS;
+        assertThat(locate("kv-1.kv.shop.svc")).isPresent();
     }
 
     @Test

@@ -35,7 +35,7 @@ final class JavaBlocks {
     private static final String IMPORTS = """
             import io.consenso.*; import io.consenso.client.*; import io.consenso.runtime.*; import io.consenso.spi.*;
             import io.consenso.raft.*; import io.consenso.paxos.*; import io.consenso.micrometer.*; import io.consenso.autopilot.*;
-            import io.consenso.storage.rocksdb.*; import io.consenso.transport.netty.*;
+            import io.consenso.storage.rocksdb.*; import io.consenso.transport.netty.*; import io.consenso.kubernetes.*;
             import io.consenso.coordination.*; import io.consenso.coordination.agreement.*;
             import io.consenso.coordination.detector.*; import io.consenso.coordination.election.*;
             import io.consenso.coordination.mutex.*; import io.consenso.coordination.service.*;
