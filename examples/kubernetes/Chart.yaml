@@ -1,0 +1,6 @@
+apiVersion: v2
+name: consenso
+description: A group of Consenso that founds, scales and repairs itself. Copy this chart for your own application.
+type: application
+version: 0.1.0
+kubeVersion: ">=1.27.0-0"

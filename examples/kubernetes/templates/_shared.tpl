@@ -1,0 +1,83 @@
+{{/* Selects the members. Jobs have another component, so that the services and the disruption budget skip them. */}}
+{{- define "consenso.members" -}}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/component: member
+{{- end }}
+
+{{- define "consenso.labels" -}}
+app.kubernetes.io/name: {{ .Chart.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* What follows the name of a pod in its address. */}}
+{{- define "consenso.domain" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{- define "consenso.backupClaim" -}}
+{{ .Values.backup.existingClaim | default (printf "%s-backups" .Release.Name) }}
+{{- end }}
+
+{{- define "consenso.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .className }}
+storageClassName: {{ . | quote }}
+{{- end }}
+resources: {requests: {storage: {{ .size }}}}
+{{- end }}
+
+{{/* The fields that all pods share. */}}
+{{- define "consenso.pod" -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all containers share. */}}
+{{- define "consenso.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* The defaults of the command consenso. */}}
+{{- define "consenso.env" -}}
+- {name: CONSENSO_CLUSTER, value: {{ .Values.application.cluster | quote }}}
+- {name: CONSENSO_GROUP, value: {{ .Values.application.group | quote }}}
+{{- if .Values.tls.secret }}
+- {name: CONSENSO_TLS, value: /tls}
+{{- end }}
+{{- end }}
+
+{{/* The JVM, RocksDB and Netty write to /tmp. The secret has no subPath, because it would not be updated then. */}}
+{{- define "consenso.mounts" -}}
+- {name: tmp, mountPath: /tmp}
+{{- if .Values.tls.secret }}
+- {name: tls, mountPath: /tls, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{- define "consenso.volumes" -}}
+- {name: tmp, emptyDir: {sizeLimit: 256Mi}}
+{{- with .Values.tls.secret }}
+- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+{{- end }}
+{{- end }}

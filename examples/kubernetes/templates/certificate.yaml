@@ -1,0 +1,19 @@
+{{- if .Values.tls.issuer.name }}
+# The pods of a StatefulSet share their secrets, so one certificate names all members that the group may ever have.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "consenso.labels" . | nindent 4 }}
+spec:
+  secretName: {{ .Values.tls.secret | quote }}
+  issuerRef: {{ toJson .Values.tls.issuer }}
+  commonName: {{ .Release.Name }}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  usages: [digital signature, server auth, client auth]
+  uris:
+    - consenso:admin
+    {{- range until 9 }}
+    - consenso:member:{{ $.Release.Name }}-{{ . }}
+    {{- end }}
+{{- end }}

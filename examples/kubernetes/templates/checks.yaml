@@ -1,0 +1,22 @@
+{{- /* The rules that values.schema.json cannot state with a clear message. */}}
+{{- $offline := .Values.offline }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" .Release.Name) }}
+  {{- fail "the name of the release must begin with a letter, and have at most 45 letters, digits and hyphens" }}
+{{- end }}
+{{- if and .Values.tls.issuer.name (not .Values.tls.secret) }}
+  {{- fail "tls.issuer needs tls.secret, the name of the secret that cert-manager writes" }}
+{{- end }}
+{{- if and (eq $offline.action "recover") (not $offline.lastEntry) }}
+  {{- fail "offline.action=recover needs offline.lastEntry; offline.action=inspect prints it" }}
+{{- end }}
+{{- if and (eq $offline.action "restore") (not $offline.backup) }}
+  {{- fail "offline.action=restore needs offline.backup: the name of a backup, or latest" }}
+{{- end }}
+{{- if ne $offline.action "none" }}
+  {{- if .Values.replicas }}
+    {{- fail (printf "offline.action is %s, which needs replicas=0. To run the group, set offline.action=none" $offline.action) }}
+  {{- end }}
+  {{- if dig "status" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) }}
+    {{- fail (printf "offline.action is %s, but the group has pods. Set offline.action=none, or first stop the group and wait until its pods are gone" $offline.action) }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,67 @@
+{{- $offline := .Values.offline }}
+{{- $pod := printf "%s-%d" .Release.Name (int $offline.ordinal) }}
+{{- $isRestore := eq $offline.action "restore" }}
+{{- if $isRestore }}
+# The StatefulSet creates claims only for its pods. It takes this one over.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ $pod }}
+  labels: {{- include "consenso.members" . | nindent 4 }}
+  annotations: {helm.sh/resource-policy: keep}
+spec: {{- include "consenso.claim" .Values.storage | nindent 2 }}
+---
+{{- end }}
+{{- if ne $offline.action "none" }}
+# As a hook, the job does not run in a rollback, and Helm waits for it and prints its output. It is deleted afterwards,
+# because its pod would keep the claim from being deleted.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ .Release.Name }}-offline
+  labels: {{- include "consenso.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      labels:
+        {{- include "consenso.labels" . | nindent 8 }}
+        app.kubernetes.io/component: offline
+    spec:
+      {{- include "consenso.pod" . | nindent 6 }}
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      containers:
+        - name: offline
+          {{- include "consenso.container" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "scripts/offline.sh" | trim | nindent 14 }}
+          env:
+            - {name: ACTION, value: {{ $offline.action }}}
+            - {name: POD, value: {{ $pod }}}
+            - {name: RELEASE, value: {{ .Release.Name }}}
+            - {name: DOMAIN, value: {{ include "consenso.domain" . }}}
+            - {name: LAST_ENTRY, value: "{{ int64 $offline.lastEntry }}"}
+            - {name: BACKUP, value: {{ quote $offline.backup }}}
+            {{- include "consenso.env" . | nindent 12 }}
+          resources: {{ toJson .Values.jobResources }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            {{- if $isRestore }}
+            - {name: backups, mountPath: /backups, readOnly: true}
+            {{- end }}
+            {{- include "consenso.mounts" . | nindent 12 }}
+      volumes:
+        - {name: data, persistentVolumeClaim: {claimName: data-{{ $pod }}}}
+        {{- if $isRestore }}
+        - {name: backups, persistentVolumeClaim: {claimName: {{ include "consenso.backupClaim" . | quote }}}}
+        {{- end }}
+        {{- include "consenso.volumes" . | nindent 8 }}
+{{- end }}

@@ -1,0 +1,85 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "consenso.labels" . | nindent 4 }}
+spec:
+  # The pods read this number from the API. It must not appear in their template, or scaling would restart them.
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ .Release.Name }}
+  # No pod is ready before a majority runs.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "consenso.members" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: {{ .Chart.Name }}
+        {{- include "consenso.members" . | nindent 8 }}
+      {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "8080" "prometheus.io/path" "/metrics" }}
+      {{- with merge (dict) (.Values.podAnnotations | default dict) (.Values.prometheus | ternary $scrape dict) }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "consenso.pod" . | nindent 6 }}
+      serviceAccountName: {{ .Release.Name }}
+      # A member that is no longer wanted waits up to 20 s for its removal, and then closes its storage.
+      terminationGracePeriodSeconds: 60
+      topologySpreadConstraints:
+        {{- range $key, $rule := dict "topology.kubernetes.io/zone" .Values.spread.zones "kubernetes.io/hostname" .Values.spread.nodes }}
+        - topologyKey: {{ $key }}
+          whenUnsatisfiable: {{ $rule }}
+          maxSkew: 1
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {{- include "consenso.members" $ | nindent 14 }}
+        {{- end }}
+      containers:
+        - name: member
+          {{- include "consenso.container" . | nindent 10 }}
+          args:
+            {{- range .Values.application.args }}
+            - {{ quote . }}
+            {{- end }}
+            - --id=$(POD)
+            - --peers=$(POD)=$(POD).{{ include "consenso.domain" . }}:7000
+            - --members=statefulset:{{ .Release.Name }}
+            - --listen=0.0.0.0:7000
+            - --http=0.0.0.0:8080
+            - --data=/data/node
+            - --engine={{ .Values.engine }}
+            {{- if .Values.tls.secret }}
+            - --tls=/tls
+            {{- end }}
+            {{- if not .Values.founding }}
+            - --no-founding
+            {{- end }}
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: JDK_JAVA_OPTIONS, value: {{ .Values.javaOptions | default "" | quote }}}
+            - {name: CONSENSO_AT, value: "127.0.0.1:7000"}
+            {{- include "consenso.env" . | nindent 12 }}
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          ports:
+            - {name: members, containerPort: 7000}
+            - {name: http, containerPort: 8080}
+            {{- if ne (int .Values.application.clientPort) 7000 }}
+            - {name: client, containerPort: {{ .Values.application.clientPort }}}
+            {{- end }}
+          # A large state may take minutes to load.
+          startupProbe: {httpGet: {path: /live, port: http}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 900}
+          livenessProbe: {httpGet: {path: /live, port: http}, periodSeconds: 10, timeoutSeconds: 5}
+          readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 1, timeoutSeconds: 5}
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            {{- include "consenso.mounts" . | nindent 12 }}
+      volumes: {{- include "consenso.volumes" . | nindent 8 }}
+  # The claims outlive their pods. With whenScaled: Delete, replicas=0 would delete all data.
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data}
+      spec: {{- include "consenso.claim" .Values.storage | nindent 8 }}

@@ -1,0 +1,88 @@
+# The defaults run the key-value example. values-ledger.yaml has what differs for the ledger.
+
+# The number of members, at most 9. 0 stops the group and keeps its data.
+replicas: 3
+
+# Whether empty pods may found a new, empty group. Set it to false after the first install.
+founding: true
+
+# raft or paxos. A group keeps its engine.
+engine: raft
+
+image:
+  repository: localhost/kv
+  tag: 0.1.0
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+application:
+  # The names that the program gives to its cluster and its group.
+  cluster: kv
+  group: kv
+  # The first arguments. templates/statefulset.yaml adds those that every application gets.
+  args: [node, "--resp=0.0.0.0:6379"]
+  # The port of the service RELEASE-client. The members use 7000, and health and metrics 8080.
+  clientPort: 6379
+
+# Options for the JVM of the members.
+javaOptions: -XX:MaxRAMPercentage=50
+
+# Further environment variables of the members, as in a pod.
+env: []
+
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+# The volume of each member. Kubernetes does not let an upgrade change these.
+storage:
+  size: 10Gi
+  # Empty for the default class.
+  className: ""
+
+# Mutual TLS between the members and for the command consenso. Turn it on or off only while the group is stopped.
+tls:
+  # A secret with ca.crt, tls.crt and tls.key. Empty for no TLS. The certificate needs the URIs consenso:admin and
+  # consenso:member:RELEASE-0 to consenso:member:RELEASE-8.
+  secret: ""
+  # With a name, cert-manager writes and renews that secret.
+  issuer: {name: "", kind: Issuer}
+
+backup:
+  # As in cron, such as "17 * * * *". Empty for no backups.
+  schedule: ""
+  # How many backups stay. The volume needs space for one more.
+  keep: 7
+  # A backup that takes longer fails.
+  deadlineSeconds: 3600
+  # The claim for the backups. If this is empty, the chart creates RELEASE-backups, and never deletes it.
+  existingClaim: ""
+  size: 20Gi
+  className: ""
+
+# Runs a job on the volume of one member. Needs replicas=0.
+offline:
+  # none; inspect: prints what recover would keep; recover: makes this member the only one; restore: fills an empty volume.
+  action: none
+  # The number at the end of the name of the pod.
+  ordinal: 0
+  # For recover: the last entry, as inspect has printed it.
+  lastEntry: 0
+  # For restore: the name of the backup, or "latest".
+  backup: ""
+
+# The resources of the backups and of the offline job.
+jobResources:
+  requests: {cpu: 100m, memory: 512Mi}
+
+# Members are spread evenly over zones and nodes. DoNotSchedule insists on it; ScheduleAnyway only prefers it.
+spread:
+  zones: ScheduleAnyway
+  nodes: DoNotSchedule
+
+# Adds the annotations prometheus.io/scrape, port and path.
+prometheus: true
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
