@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Quantities;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.autopilot.Autopilot;
 import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
@@ -16,6 +17,7 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
@@ -86,24 +88,38 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
         NettyOptions plain = network();
         Optional<AutopilotFlags.Settings> piloted = autopilot.settings(plain);
         NettyOptions network = piloted.map(each -> each.network(plain)).orElse(plain);
+        Ledger ledger = new Ledger();
         try (Parts parts = new Parts()) {
-            Node node = parts.add(Node.start(NettyTransport.bind(network), RocksStorage.at(data)));
+            Node node = parts.add(open(network));
             Runtime.getRuntime().addShutdownHook(new Thread(parts::close, "stop"));
             LocalProcess.exitWithParent();
-            serveHttp(node, parts);
             Replica.Builder replica = node.replica(LedgerCommand.GROUP)
                     .engine(factory)
-                    .stateMachine(new Ledger())
+                    .stateMachine(ledger)
                     .options(options)
                     .listener(this);
             if (piloted.isPresent()) {
+                Autopilot started = piloted.get().start(replica);
+                serveHttp(node, parts);
                 // It closes first, so that the node serves while it waits for its removal.
-                parts.add(piloted.get().start(replica));
+                parts.add(started);
             } else {
                 (join ? replica.join() : replica).start();
+                serveHttp(node, parts);
             }
             LOG.info("{}: started, with its data in {}", id, data);
             throw new IOException("halted: " + halt.get().getMessage(), halt.get());
+        }
+    }
+
+    /** Listens only when the storage is open, so that no peer waits for a handshake while the JVM is busy with that. */
+    private Node open(NettyOptions network) throws IOException {
+        Storage storage = RocksStorage.at(data).open(id);
+        try {
+            return Node.start(NettyTransport.bind(network), opening -> storage);
+        } catch (IOException | RuntimeException e) {
+            storage.close();
+            throw e;
         }
     }
 
