@@ -90,9 +90,17 @@ final class Steering {
         // The next voters decide, too.
         members.change().filter(Membership.Change::isDecided).ifPresent(change -> concerned.addAll(change.voters()));
         List<PeerId> unhealthy = among(concerned, peer -> !conditions.isHealthy(peer));
-        return isTooMany(among(unhealthy, members::isVoter), members.voters())
-                ? Optional.of(new Step.Wait("waits for a healthy majority: " + conditions.describe(unhealthy)))
-                : Optional.empty();
+        if (!isTooMany(among(unhealthy, members::isVoter), members.voters())) {
+            return Optional.empty();
+        }
+        // After a restore or a recovery, this process is the one that is left over.
+        List<PeerId> serving = now.saying(
+                unhealthy,
+                report -> conditions.isForeign(report) && report.health().isReady());
+        return Optional.of(new Step.Wait(
+                isTooMany(serving, members.voters())
+                        ? serving + " serve another group or history; to join it, delete the data of " + now.self()
+                        : "waits for a healthy majority: " + conditions.describe(unhealthy)));
     }
 
     private Optional<Step> lossOfMajority(Set<PeerId> voters) {

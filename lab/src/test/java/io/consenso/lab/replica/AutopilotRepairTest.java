@@ -7,11 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
+import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
+import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.SurvivingReplica;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedDisk;
+import io.consenso.testkit.simulation.SimulatedNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests which members the autopilot takes for lost, and that nothing keeps it from a repair that is possible. */
@@ -168,6 +176,60 @@ class AutopilotRepairTest extends PilotedTest {
 
     private Optional<Membership.Change> change(int number) {
         return cluster.status(n(number)).membership().change();
+    }
+
+    @Test
+    void addsTheOthersAfterOneReplicaHasContinuedAlone() {
+        formed(5, 1, 2, 3, 4, 5);
+        run(1_000);
+        wipe(1, 2, 3);
+        run(5_000);
+        cluster.peers().forEach(cluster::crash);
+        continueAlone(node(n(4)));
+        boot(1, 2, 3, 4, 5);
+        run(30_000);
+        assertThat(cluster.status(n(4)).membership().voters()).isEqualTo(ids(1, 2, 3, 4));
+        assertThat(advice(4)).startsWith("n5 has the data of another group or history");
+        assertThat(advice(5)).contains("serve another group or history", "delete the data of n5");
+        wipe(5);
+        awaitVoters(1, 2, 3, 4, 5);
+        assertThat(texts(n(5))).containsExactly("first");
+    }
+
+    private void continueAlone(SimulatedNode survivor) {
+        survivor.program(started -> {});
+        survivor.restart();
+        cluster.await(
+                survivor.call(() -> {
+                    try (Node opened = Node.start(survivor.transport(), self -> survivor.storage(), survivor.host())) {
+                        return CompletableFuture.completedFuture(
+                                new SurvivingReplica(opened, GROUP, engine()).continueAlone("alice"));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                }),
+                SOON);
+        survivor.crash();
+        cluster.forgetReplacement(survivor.peer());
+    }
+
+    @Test
+    void replacesADiskOnlyIfFixedQuorumsFitOneVoterLess() {
+        for (int election : new int[] {4, 5}) {
+            piloted(5, 1, 1, 2, 3, 4, 5);
+            cluster.engine(peer -> Paxos.engine(
+                    PaxosOptions.builder().quorums(election, 6 - election).build()));
+            boot(1, 2, 3, 4, 5);
+            awaitVoters(1, 2, 3, 4, 5);
+            PeerId leader = leader();
+            cluster.loseDisk(others(leader).get(0));
+            run(10_000);
+            if (election == 4) {
+                awaitVoters(1, 2, 3, 4, 5);
+            } else {
+                assertThat(replica(leader).advice().orElseThrow()).contains("but that fails: the settings do not fit");
+            }
+        }
     }
 
     @Test
