@@ -56,7 +56,16 @@ class ExplorerMutantTest {
                             "return configurations.mayCampaign();",
                             "return isVoter() && !isWitness(self);"),
                     "replace-all paxos partitions",
-                    "recovery|availability"));
+                    "recovery|availability"),
+            new Planted(
+                    new Mutant(
+                            "autopilot-founds-a-second-group",
+                            "Without mayFound, the loss of all disks leads to no new group.",
+                            "io/consenso/autopilot/Autopilot.java",
+                            "options.mayFound()",
+                            "true"),
+                    "auto-replace-disk raft outage",
+                    "durability|linearizability"));
 
     @Tag("long")
     @TestFactory
