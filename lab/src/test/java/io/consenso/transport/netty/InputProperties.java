@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -64,6 +65,17 @@ class InputProperties {
     @Property(tries = 300)
     void bodiesOfFrames(@ForAll Random random) throws Exception {
         checkBytes(random, List.of(BODY), MalformedFrameException.class, ReceivedFrame::parse);
+    }
+
+    @Property(tries = 200)
+    void answersOfNameServers(@ForAll Random random) throws Exception {
+        SrvQuery query = new SrvQuery("kv.example");
+        // One record: a pointer to the question, SRV, IN, a time to live, and port 7000 of a.kv.example.
+        byte[] record = HexFormat.of().parseHex("c00c00210001" + "0000001e000a" + "000000001b58" + "0161c00c");
+        ByteBuffer answer = ByteBuffer.allocate(query.encode().length + record.length);
+        answer.put(query.encode()).put(record).putShort(2, (short) 0x8180).putShort(6, (short) 1);
+        assertThat(query.targets(answer.flip())).hasSize(1);
+        checkBytes(random, List.of(answer.array()), IOException.class, bytes -> query.targets(ByteBuffer.wrap(bytes)));
     }
 
     @Property(tries = 200)
