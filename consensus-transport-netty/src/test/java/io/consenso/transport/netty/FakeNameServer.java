@@ -88,7 +88,7 @@ final class FakeNameServer implements AutoCloseable {
                 if (answersTcp) {
                     DataOutputStream out = new DataOutputStream(client.getOutputStream());
                     out.writeShort(answer.position());
-                    out.write(answer.array(), 0, answer.position());
+                    out.write(answer.array(), answer.arrayOffset(), answer.position());
                 }
             } catch (IOException e) {
                 // The client has left, or the server is closed.

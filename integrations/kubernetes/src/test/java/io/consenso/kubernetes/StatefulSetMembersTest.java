@@ -115,8 +115,17 @@ class StatefulSetMembersTest {
 
     @Test
     void chunksAreJoined() throws IOException {
-        server.answer = "HTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n"
-                + "15\r\n{\"spec\":{\"replicas\":1\r\n3;x\r\n2}}\r\n0\r\n\r\n";
+        server.answer = """
+                HTTP/1.1 200 OK
+                transfer-encoding: Chunked
+
+                15
+                {"spec":{"replicas":1
+                3;x
+                2}}
+                0
+
+                """.replace("\n", "\r\n");
         assertThat(members.read()).hasSize(12).isEqualTo(members.read());
         assertThat(server.connections).hasValue(1);
     }

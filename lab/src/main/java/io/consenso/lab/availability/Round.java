@@ -7,6 +7,7 @@ import io.consenso.GroupCalls;
 import io.consenso.testkit.history.Operation.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -83,7 +84,7 @@ final class Round {
 
     /** Throws {@link IllegalStateException} with the first answer that was wrong in itself. */
     void requireNoWrongAnswer() {
-        wrong.get().ifPresent(finding -> {
+        Objects.requireNonNull(wrong.get()).ifPresent(finding -> {
             throw new IllegalStateException(finding);
         });
     }
