@@ -29,7 +29,8 @@ final class MockApiServer implements AutoCloseable {
     MockApiServer(X509Bundle certificate) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
-        listener = context.getServerSocketFactory().createServerSocket(0, 8, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+        listener = context.getServerSocketFactory()
+                .createServerSocket(0, 8, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         Thread thread = new Thread(this::serve, "api-server");
         thread.setDaemon(true);
         thread.start();
