@@ -24,6 +24,9 @@ application:
   # The port of the service RELEASE-client. The members use 7000, and health and metrics 8080.
   clientPort: 6379
 
+# Further options of the members. A start replays the log after the last snapshot, so --snapshot-entries bounds its time.
+extraArgs: []
+
 # Options for the JVM of the members.
 javaOptions: -XX:MaxRAMPercentage=50
 

@@ -54,6 +54,9 @@ spec:
             {{- if not .Values.founding }}
             - --no-founding
             {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: JDK_JAVA_OPTIONS, value: {{ .Values.javaOptions | default "" | quote }}}
