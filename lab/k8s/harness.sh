@@ -1,5 +1,10 @@
 # What the events share: the load, the logs, certificates, and questions to the group. None of it changes the group.
 
+# Some commands of kubectl would wait for ever.
+kubectl() {
+  timeout 240 kubectl "$@"
+}
+
 fail() {
   echo "$*" | tee -a "$work/problems" >&2
   return 1
@@ -50,7 +55,7 @@ start_load() {
   at=$(printf "$app-%s.$app.$namespace.svc:7000," 0 1 2)
   echo "127.0.0.1 localhost" > "$work/hosts"
   mkfifo "$work"/{pods.pipe,in.pipe,out.pipe}
-  kubectl get pods -l "$members" --watch -o 'jsonpath={.metadata.name} {.status.podIP}{"\n"}' > "$work/pods.pipe" &
+  "$(type -P kubectl)" get pods -l "$members" --watch -o 'jsonpath={.metadata.name} {.status.podIP}{"\n"}' > "$work/pods.pipe" &
   follow_addresses < "$work/pods.pipe" &
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djdk.net.hosts.file="$work/hosts" \
     -cp "$root/lab/target/running.jar" io.consenso.lab.availability.WriteLoad --example="$app" --at="${at%,}" \
@@ -107,9 +112,10 @@ processes() {
   kubectl get pod "$@" --no-headers -o 'custom-columns=:.metadata.uid,:.status.containerStatuses[0].restartCount'
 }
 
+# is_replaced POD FORMER_PROCESSES
 is_replaced() {
   local now
-  now=$(processes "$1") && [[ ${now%% *} != "${2%% *}" ]]
+  now=$(processes "$1") && [[ $2 != *"${now%% *}"* ]]
 }
 
 volume_of() {
