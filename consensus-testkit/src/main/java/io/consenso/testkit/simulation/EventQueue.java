@@ -50,6 +50,29 @@ final class EventQueue {
         return first;
     }
 
+    /**
+     * Frees what the events of a dead process refer to, such as its state. Empty events take their places, so that time
+     * passes in the same steps.
+     */
+    void empty(SimulatedProcess dead) {
+        for (int slot = 0; slot < size; slot++) {
+            if (events[slot].process == dead && !(events[slot] instanceof Suspension.Wake)) {
+                events[slot] = new Emptied();
+                events[slot].at = moments[slot];
+            }
+        }
+    }
+
+    /** Never happens. It has no process, because that refers to its node. */
+    static final class Emptied extends Event {
+        private Emptied() {
+            super(null);
+        }
+
+        @Override
+        void fire() {}
+    }
+
     int size() {
         return size;
     }

@@ -272,8 +272,9 @@ public final class Simulation implements AutoCloseable {
         }
     }
 
-    /** Resumes all suspended tasks of a dead process, so that they are unwound. */
+    /** Resumes all suspended tasks of a dead process, so that they are unwound, and frees its other events. */
     void unwind(SimulatedProcess dead) {
+        queue.empty(dead);
         for (Suspension suspension : suspended) {
             if (suspension.process == dead) {
                 suspension.endAt(now);
@@ -374,7 +375,7 @@ public final class Simulation implements AutoCloseable {
     }
 
     private boolean mayHappen(Event event) {
-        if (closed) {
+        if (closed || event instanceof EventQueue.Emptied) {
             return false;
         }
         SimulatedProcess owner = event.process;

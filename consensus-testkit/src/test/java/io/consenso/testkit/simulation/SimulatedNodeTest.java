@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.PeerId;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.SimulatedNode.Death;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,5 +132,23 @@ class SimulatedNodeTest {
         simulation.run(Duration.ofMillis(510));
         assertThat(seen).containsExactly("done");
         assertThatThrownBy(() -> node.clock().drift(-1_000_000)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theTimersOfADeadProcessKeepNothingInMemory() {
+        WeakReference<byte[]> state = stateInATimer();
+        simulation.run(Duration.ofSeconds(1));
+        System.gc();
+        assertThat(state.get()).isNotNull();
+        node.kill();
+        System.gc();
+        assertThat(state.get()).isNull();
+    }
+
+    private WeakReference<byte[]> stateInATimer() {
+        byte[] state = new byte[1];
+        node.host().lane("timers").after(Duration.ofHours(1).toNanos(), () -> state[0]++);
+        node.storage().onSnapshotNeeded(group -> state[0]++);
+        return new WeakReference<>(state);
     }
 }
