@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
@@ -13,6 +14,7 @@ import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** A group with its clients, and the checks that every group of a run must pass. */
@@ -157,11 +159,17 @@ final class GroupChecks<S extends ReplicatedState> {
             require(simulation.now() < deadline, otherwise);
             var answer = request.get();
             verdict.passUntil(answer::isDone, timeouts(10));
-            isServed = answer.isDone() && !answer.isCompletedExceptionally();
+            isServed = answer.handle((reply, failure) -> failure == null || isRejection(failure)).getNow(false);
             if (!isServed) {
                 verdict.pass(timeouts(1).dividedBy(10));
             }
         }
+    }
+
+    /** The state machine has run, so the replica serves. */
+    private static boolean isRejection(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ConsensusException.Rejected;
     }
 
     /** Every replica reaches this version of the library. */
