@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A group with an autopilot as the target of faults. A broken disk is replaced by an empty one, and nobody is told. */
+/** A group with an autopilot as the target of faults. A broken disk is replaced by an empty one, without any call. */
 record PilotedGroup(SimulatedCluster<?> cluster, ListOperator operator) implements FaultTarget {
     @Override
     public Simulation simulation() {

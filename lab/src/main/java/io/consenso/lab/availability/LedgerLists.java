@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Each list is an account of {@code examples/ledger}. A write transfers one cent to it from an account of its own, with
- * the token as the note. Each read also checks the sum of all accounts, so nobody else may open accounts meanwhile.
+ * the token as the note. Each read also checks the sum of all accounts, so no other client may open accounts meanwhile.
  */
 final class LedgerLists implements Lists {
     private static final long FUNDS_CENTS = 1_000_000_000;
