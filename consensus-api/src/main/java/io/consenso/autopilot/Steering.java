@@ -109,12 +109,14 @@ final class Steering {
             return Optional.empty();
         }
         List<PeerId> founding = now.saying(lost, report -> report.phase() == Phase.FOUNDING);
+        List<PeerId> silent = among(voters, peer -> now.report(peer).isEmpty());
         return Optional.of(new Step.Wait("the majority is lost"
                 + (founding.isEmpty()
                         ? ": "
                         : ", unless " + founding
-                                + " complete the founding, for which all founders must reach each other."
-                                + " If they can, ")
+                                + " complete the founding, for which all founders must reach each other"
+                                + (silent.isEmpty() ? "" : ": " + conditions.describe(silent))
+                                + ". If they can, ")
                 + lost + " of " + voters + " have lost their data. Give them their disks back. Otherwise stop all"
                 + " processes, and run consenso recover on one that has its data, or restore a backup"));
     }

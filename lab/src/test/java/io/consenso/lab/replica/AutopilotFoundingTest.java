@@ -382,4 +382,23 @@ class AutopilotFoundingTest extends PilotedTest {
         PeerId fixed = start(1);
         assertThatThrownBy(() -> replica(fixed).found(Membership.of(ids(1)))).isInstanceOf(IllegalStateException.class);
     }
+
+    @Test
+    void theAdviceNamesAFounderThatHasLeftDuringTheFounding() {
+        piloted(4, 1, 1, 2, 3, 4);
+        // Only n1 gets the confirmation of n4.
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        from.equals(n(4)) && !to.equals(n(1)) && group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        boot(1, 2, 3, 4);
+        runUntil(() -> phase(1) == Phase.MEMBER);
+        cluster.crash(n(4));
+        simulation.network().unfilter();
+        want(1, 2, 3);
+        simulation.run(LONG);
+        assertThat(advice(1)).contains("n4 does not answer (start it");
+        boot(4);
+        awaitVoters(1, 2, 3);
+    }
 }
