@@ -159,7 +159,8 @@ final class GroupChecks<S extends ReplicatedState> {
             require(simulation.now() < deadline, otherwise);
             var answer = request.get();
             verdict.passUntil(answer::isDone, timeouts(10));
-            isServed = answer.handle((reply, failure) -> failure == null || isRejection(failure)).getNow(false);
+            isServed = answer.handle((reply, failure) -> failure == null || isRejection(failure))
+                    .getNow(false);
             if (!isServed) {
                 verdict.pass(timeouts(1).dividedBy(10));
             }
