@@ -35,6 +35,23 @@ class ReplicaHealthTest extends ReplicaTest {
     }
 
     @Test
+    void aLongReplayOfShortCommandsIsNoHang() {
+        PeerId leader = start(3);
+        PeerId follower = others(leader).get(0);
+        cluster.crash(follower);
+        for (int i = 0; i < 20; i++) {
+            propose(leader, "a" + i);
+            run(50);
+        }
+        node(follower).workTakes(Work.APPLY, Duration.ofMillis(500));
+        cluster.restart(follower);
+
+        run(5_000);
+
+        assertLiveButNotReady(follower, "catches up with the leader");
+    }
+
+    @Test
     void aReplicaWithoutALeaderIsNotReadyAndAHaltedOneIsNotLive() {
         PeerId leader = start(3);
         List<PeerId> followers = others(leader);

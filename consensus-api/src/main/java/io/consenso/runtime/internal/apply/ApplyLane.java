@@ -176,7 +176,7 @@ public final class ApplyLane {
         return latency.latency();
     }
 
-    /** Returns whether the task in progress began before this time. Any thread. */
+    /** Returns whether the entry or task in progress began before this time. Any thread. */
     public boolean isBusySince(long nanos) {
         return tasks.isBusySince(nanos);
     }
@@ -339,6 +339,7 @@ public final class ApplyLane {
         }
         features.outdateViews();
         long start = host.nanoTime();
+        tasks.stepBegins(start);
         if (entry.kind() == Entry.Kind.COMMANDS) {
             requests.batch(() -> applier.apply(entry, announcing));
             latency.recordNanos(host.nanoTime() - start);

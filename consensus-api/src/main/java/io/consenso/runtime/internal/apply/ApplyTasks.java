@@ -80,7 +80,12 @@ final class ApplyTasks {
         }
     }
 
-    /** Returns whether the task in progress began before this time. */
+    /** Notes that the task in progress, which must be one of {@link #timed}, begins its next step. */
+    void stepBegins(long nowNanos) {
+        busySinceNanos = nowNanos;
+    }
+
+    /** Returns whether the step in progress began before this time. */
     boolean isBusySince(long nanos) {
         return busySinceNanos < nanos;
     }
