@@ -2,8 +2,6 @@
 image: {pullPolicy: Never}
 # Five JVMs share the machine with Kubernetes. With -Xshare:on, a JVM that cannot use its class data archive fails.
 javaOptions: -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:on
-# The load appends to four long values, and kv hashes the whole value each time. So its log is slow to replay.
-extraArgs: [--snapshot-entries=2000]
 # Pods have no memory cgroup there.
 resources:
   requests: {cpu: 100m, memory: null}

@@ -6,23 +6,30 @@ import io.consenso.Bytes;
 
 /** A 64-bit hash that is the same on every machine (FNV-1a with the final step of SplitMix64). */
 final class Hash64 {
-    private static final long FNV_BASIS = 0xCBF29CE484222325L;
+    /** The unfinished hash of no bytes. */
+    static final long START = 0xCBF29CE484222325L;
+
     private static final long FNV_PRIME = 0x100000001B3L;
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private Hash64() {}
 
     static long of(Bytes bytes) {
-        long hash = FNV_BASIS;
+        return mix(extend(START, bytes));
+    }
+
+    /** Returns the unfinished hash after these further bytes. */
+    static long extend(long unfinished, Bytes bytes) {
+        long hash = unfinished;
         for (int i = 0; i < bytes.length(); i++) {
             hash = (hash ^ (bytes.get(i) & 0xFF)) * FNV_PRIME;
         }
-        return mix(hash);
+        return hash;
     }
 
-    /** Returns the hash of a key and its value. Their order matters. */
-    static long ofPair(Bytes key, Bytes value) {
-        return mix(of(key) * GOLDEN + of(value));
+    /** Returns the hash of a key and the unfinished hash of its value. */
+    static long ofPair(Bytes key, long value) {
+        return mix(of(key) * GOLDEN + mix(value));
     }
 
     private static long mix(long hash) {

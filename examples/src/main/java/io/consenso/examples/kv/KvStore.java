@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       because replicas that asked their own heaps would differ.
  * </ol>
  *
- * <p>The store also keeps a digest of its content, the sum of one hash for each pair, and the index of the last
- * command. Replicas with the same index must have the same digest.
+ * <p>The store also keeps a {@link ContentDigest} and the index of the last command. Replicas with
+ * the same index must have the same digest.
  */
 public final class KvStore implements StateMachine {
     /** The longest value in bytes. */
@@ -62,8 +62,8 @@ public final class KvStore implements StateMachine {
     private final Expiries expiries = new Expiries();
     private final MemoryLimit limit = new MemoryLimit();
     private final LongestValue longest = new LongestValue();
+    private final ContentDigest digest = new ContentDigest();
     private volatile int version = 1;
-    private long digest;
     private long lastIndex;
     private long nowMillis;
 
@@ -152,7 +152,8 @@ public final class KvStore implements StateMachine {
             case MGET -> getAll(command.args());
             case DBSIZE -> new Reply.Int(map.size());
             case DIGEST ->
-                new Reply.Array(List.of(new Reply.Int(digest), new Reply.Int(lastIndex), new Reply.Int(map.size())));
+                new Reply.Array(
+                        List.of(new Reply.Int(digest.sum()), new Reply.Int(lastIndex), new Reply.Int(map.size())));
             case USAGE -> usage().toReply();
             case WITHIN -> NOT_A_COMMAND;
             case KEYS -> keys(command.arg(0));
@@ -192,7 +193,7 @@ public final class KvStore implements StateMachine {
 
     private Usage usage() {
         long bytesMax = limit.setting().bytes().orElse(0);
-        return new Usage(digest, lastIndex, map.size(), expiries.size(), limit.usedBytes(), bytesMax);
+        return new Usage(digest.sum(), lastIndex, map.size(), expiries.size(), limit.usedBytes(), bytesMax);
     }
 
     private Reply getAll(List<Bytes> keys) {
@@ -322,8 +323,13 @@ public final class KvStore implements StateMachine {
         if (old.length() + tail.length() > VALUE_BYTES_MAX) {
             return Reply.error("string exceeds maximum allowed size (" + VALUE_BYTES_MAX + " bytes)");
         }
-        put(key, Bytes.concat(List.of(old, tail)));
-        return new Reply.Int(old.length() + tail.length());
+        byte[] joined = new byte[old.length() + tail.length()];
+        old.copyTo(joined, 0);
+        tail.copyTo(joined, old.length());
+        Bytes value = Bytes.wrap(joined);
+        digest.addExtended(key, value, old);
+        store(key, value);
+        return new Reply.Int(value.length());
     }
 
     private Reply setAll(List<Bytes> pairs) {
@@ -338,7 +344,7 @@ public final class KvStore implements StateMachine {
         expiries.clear();
         longest.clear();
         limit.count(-limit.usedBytes());
-        digest = 0;
+        digest.clear();
         return Reply.Status.OK;
     }
 
@@ -352,10 +358,14 @@ public final class KvStore implements StateMachine {
     }
 
     private void put(Bytes key, Bytes value) {
-        Bytes keyCopy = Bytes.wrap(key.toArray());
-        Bytes valueCopy = Bytes.wrap(value.toArray());
-        Bytes old = map.put(keyCopy, valueCopy);
-        digest += Hash64.ofPair(key, value);
+        Bytes copy = Bytes.wrap(value.toArray());
+        digest.add(key, copy);
+        store(key, copy);
+    }
+
+    /** Stores a value that the digest already has. */
+    private void store(Bytes key, Bytes value) {
+        Bytes old = map.put(Bytes.wrap(key.toArray()), value);
         limit.count(MemoryLimit.ofPair(key, value));
         longest.add(value.length());
         uncount(key, old);
@@ -370,7 +380,7 @@ public final class KvStore implements StateMachine {
 
     private void uncount(Bytes key, @Nullable Bytes old) {
         if (old != null) {
-            digest -= Hash64.ofPair(key, old);
+            digest.remove(key, old);
             limit.count(-MemoryLimit.ofPair(key, old));
             longest.remove(old.length());
         }
@@ -381,7 +391,7 @@ public final class KvStore implements StateMachine {
         SnapshotMap.Capture content = map.capture();
         SnapshotMap.Capture times = expiries.capture();
         MemoryLimit.Setting setting = limit.setting();
-        long capturedDigest = digest;
+        long capturedDigest = digest.sum();
         long capturedIndex = lastIndex;
         // The oldest format that holds the state, for earlier builds. Only a group of version 2 can have a limit.
         int format = setting.bytes().isPresent()
@@ -425,7 +435,7 @@ public final class KvStore implements StateMachine {
             expireAt(key, in.readLong());
         }
         limit.restore(format >= FORMAT_WITH_LIMIT ? MemoryLimit.Setting.readFrom(in) : MemoryLimit.Setting.NONE);
-        if (digest != expectedDigest) {
+        if (digest.sum() != expectedDigest) {
             throw new IOException("the content of the snapshot does not match its digest");
         }
     }

@@ -198,6 +198,27 @@ class KvStoreTest {
         assertThat(digest(other)).isNotEqualTo(digest(store));
     }
 
+    @Test
+    void appendingToLongValuesGivesTheDigestOfTheirContent() {
+        Random random = new Random(1);
+        for (int step = 0; step < 300; step++) {
+            String key = "key" + random.nextInt(2);
+            String text = Integer.toString(step % 10).repeat(random.nextInt(4) * random.nextInt(3_000));
+            switch (random.nextInt(8)) {
+                case 0 -> run(Op.DEL, key);
+                case 1 -> set(key, text);
+                default -> run(Op.APPEND, key, text);
+            }
+            KvStore other = new KvStore();
+            for (String each : List.of("key0", "key1")) {
+                if (read(store, Op.GET, each) instanceof Reply.Bulk bulk) {
+                    run(other, 1, Op.SETNX, each, bulk.value());
+                }
+            }
+            assertThat(digest(store)).as("step %d", step).isEqualTo(digest(other));
+        }
+    }
+
     private static long digest(KvStore store) {
         return ((Reply.Int) ((Reply.Array) read(store, Op.DIGEST)).items().get(0)).value();
     }
