@@ -12,6 +12,7 @@ import io.consenso.autopilot.Autopilot;
 import io.consenso.engine.EngineFactory;
 import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
+import io.consenso.examples.Monitoring;
 import io.consenso.examples.Parts;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.NodeOptions;
@@ -159,7 +160,7 @@ final class KvNode implements Closeable {
         Backend backend = Backend.of(replica, store);
         parts.add(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
-            parts.add(Monitoring.serve(HostPort.resolved(settings.http().get()), node, replica));
+            parts.add(Monitoring.serve(node, settings.http().get()));
         }
         parts.add(RespServer.bind(HostPort.resolved(settings.resp()), backend, settings.reads(), clients));
         if (autopilot != null) {

@@ -8,11 +8,10 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.examples.AutopilotFlags;
-import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
+import io.consenso.examples.Monitoring;
 import io.consenso.examples.Parts;
 import io.consenso.examples.Protocol;
-import io.consenso.micrometer.HttpEndpoint;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
@@ -125,9 +124,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     private void serveHttp(Node node, Parts parts) throws IOException {
         if (http != null) {
-            // The server of the JDK has no limit by default.
-            System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
-            parts.add(HttpEndpoint.start(node, HostPort.resolved(http)));
+            parts.add(Monitoring.serve(node, http));
         }
     }
 
