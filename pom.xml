@@ -44,6 +44,9 @@
     <module>integrations/micrometer</module>
     <module>cli</module>
     <module>examples</module>
+    <module>integrations/shedlock</module>
+    <module>integrations/spring-integration</module>
+    <module>integrations/spring-boot-starter</module>
     <module>lab</module>
   </modules>
 
@@ -87,6 +90,10 @@
     <jackson.version>2.22.4</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <xz.version>1.12</xz.version>
+    <shedlock.version>7.10.1</shedlock.version>
+    <!-- The integrations are compiled against the oldest supported lines, and run on the newest ones too. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.newest.version>4.2.0</spring-boot.newest.version>
     <!-- The last version that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -138,6 +145,21 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-spring-integration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

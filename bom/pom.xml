@@ -62,6 +62,21 @@
         <artifactId>consensus-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-spring-integration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
