@@ -6,6 +6,8 @@
   </appender>
   <!-- Simulated replicas halt and are taken back all the time, as they should. -->
   <logger name="io.consenso.runtime" level="${consenso.log:-OFF}"/>
+  <!-- The autopilot warns of each long wait. Its errors are bugs. -->
+  <logger name="io.consenso.autopilot" level="${consenso.log:-ERROR}"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>
