@@ -81,6 +81,15 @@ class DocumentsTest {
                 .hasMessageContaining("not closed");
     }
 
+    @Test
+    void copiesAWholeFileOfANestedModule() {
+        assertThat(Regions.refresh(copyOf("integrations/kubernetes/src/main/java/module-info.java *")))
+                .contains("module io.consenso.kubernetes")
+                .doesNotContain("outdated", "Copyright");
+        assertThatThrownBy(() -> Regions.refresh(copyOf("lab/peers/src/main/java/Peer.java *")))
+                .hasMessageContaining("does not compile");
+    }
+
     private static Page copyOf(String region) {
         return new Page("page.md", "<!-- " + region + " -->\n```java\noutdated\n```\n");
     }

@@ -49,7 +49,7 @@ final class JavaBlocks {
             Bytes value, reading, attack, retreat; void use(Object result) {}
             """;
     private static final Set<String> OTHER_LANGUAGES =
-            Set.of("", "text", "console", "sh", "bash", "xml", "json", "yaml", "protobuf", "mermaid");
+            Set.of("", "text", "console", "sh", "bash", "xml", "json", "yaml", "properties", "protobuf", "mermaid");
     private static final Pattern STATEMENT = Pattern.compile("(?m)(\\);|^\\s*import [\\w. *]+;)\\s*(//.*)?$");
 
     private JavaBlocks() {}

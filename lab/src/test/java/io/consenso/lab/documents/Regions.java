@@ -5,22 +5,25 @@ package io.consenso.lab.documents;
 import io.consenso.lab.documents.Page.Block;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A block that is a copy of a source. The comment {@code <!-- PATH NAME -->} before the block names the source and its
- * region, which lies between {@code // tag::NAME[]} and {@code // end::NAME[]}.
+ * region, which lies between {@code // tag::NAME[]} and {@code // end::NAME[]}. The name {@code *} stands for the
+ * whole file without its licence. Code that needs Spring or ShedLock must be such a copy, because only the modules that
+ * use these libraries have them on the class path.
  */
 final class Regions {
-    private static final Pattern REFERENCE = Pattern.compile("(\\S+\\.java) (\\S+)");
-    private static final Pattern COMPILED = Pattern.compile("([\\w-]+)/src/(?:main|test)/java/.*");
+    private static final Pattern REFERENCE = Pattern.compile("(\\S+\\.(?:java|yml)) (\\S+)");
+    private static final Pattern COMPILED = Pattern.compile("([\\w/-]+)/src/(?:main|test)/(?:java/.*|.*\\.yml)");
     private static final Pattern SUPPRESSION = Pattern.compile("\"deprecation\"|\"removal\"|@Deprecated");
 
     private Regions() {}
 
     static boolean isCopy(Block block) {
-        return block.language().equals("java")
+        return Set.of("java", "yaml").contains(block.language())
                 && REFERENCE.matcher(block.comment()).matches();
     }
 
@@ -55,6 +58,9 @@ final class Regions {
                 "the build does not compile this source");
         String source = Page.read(reference.group(1)).text();
         require(!SUPPRESSION.matcher(source).find(), block, "the source may use deprecated API without a warning");
+        if (reference.group(2).equals("*")) {
+            return source.lines().dropWhile(line -> line.startsWith("// ")).toList();
+        }
         String begin = "// tag::" + reference.group(2) + "[]\n";
         int from = source.indexOf(begin);
         int to = source.indexOf("// end::" + reference.group(2) + "[]");
