@@ -11,7 +11,7 @@
 
   <name>Consenso</name>
   <description>An embeddable library for replicated, durable, linearizable state machines</description>
-  <url>https://example.invalid/consenso</url>
+  <url>${consenso.url}</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -24,9 +24,11 @@
       <name>The Consenso Authors</name>
     </developer>
   </developers>
-  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://example.invalid/consenso.git</connection>
-    <url>https://example.invalid/consenso</url>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <connection>scm:git:${consenso.git}</connection>
+    <developerConnection>scm:git:${consenso.git}</developerConnection>
+    <url>${consenso.url}</url>
   </scm>
 
   <modules>
@@ -51,7 +53,10 @@
   </modules>
 
   <properties>
+    <!-- ./release sets these three. -->
     <revision>0.1.0-SNAPSHOT</revision>
+    <consenso.url>https://example.invalid/consenso</consenso.url>
+    <consenso.git>${consenso.url}.git</consenso.git>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
@@ -164,6 +169,11 @@
       </dependency>
       <dependency>
         <groupId>io.consenso</groupId>
+        <artifactId>consensus-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
         <artifactId>consensus-examples</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -176,10 +186,8 @@
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-bom</artifactId>
+        <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -423,8 +431,8 @@
         <artifactId>flatten-maven-plugin</artifactId>
         <version>1.8.0</version>
         <configuration>
-          <updatePomFile>true</updatePomFile>
-          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <!-- Users get POMs without a parent, properties, managed versions and dependencies of tests. -->
+          <flattenMode>ossrh</flattenMode>
         </configuration>
         <executions>
           <execution>
@@ -535,17 +543,23 @@
 
   <profiles>
     <profile>
-      <!-- Generated code that is compiled against version 4 does not link with 3.25. Maven activates this profile only
-           for sources, so projects that use Consenso, and the jars with all dependencies, still get version 4. -->
+      <!-- Generated code that is compiled against version 4 does not link with 3.25. The flatten plugin lets no
+           profile override a managed version, so users still get version 4; lab/new-project checks that. -->
       <id>oldest-protobuf</id>
       <activation>
         <file>
           <exists>${basedir}/src/main/protobuf</exists>
         </file>
       </activation>
-      <properties>
-        <protobuf.version>${protoc.version}</protobuf.version>
-      </properties>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+            <version>${protoc.version}</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
     </profile>
     <profile>
       <!-- -Dpeers: also other consensus libraries, which lab/benchmark compares with Consenso. -->
@@ -675,10 +689,23 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds Javadoc and the bills of materials to the phase package, which lab/long-check runs. Later phases sign and publish. -->
+      <!-- For ./release: adds Javadoc and the archive to the phase package. -->
       <id>release</id>
+      <modules>
+        <module>distribution</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <!-- Modules depend on jars of tests, so these must exist, even if they are empty. -->
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
@@ -699,60 +726,6 @@
                 </goals>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
-            <configuration>
-              <!-- The publishing plugin turns the deploy plugin off, and releases would go out without a bill of materials. -->
-              <skipNotDeployed>false</skipNotDeployed>
-            </configuration>
-            <executions>
-              <execution>
-                <id>sbom</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-              </execution>
-              <execution>
-                <!-- In a module, this goal would wait for the modules that are built at the same time. -->
-                <id>sbom-of-all</id>
-                <inherited>false</inherited>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeAggregateBom</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
-            <executions>
-              <execution>
-                <id>sign</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>sign</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.sonatype.central</groupId>
-            <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.12.0</version>
-            <extensions>true</extensions>
-            <configuration>
-              <publishingServerId>central</publishingServerId>
-              <autoPublish>false</autoPublish>
-              <excludeArtifacts>
-                <excludeArtifact>consensus-examples</excludeArtifact>
-                <excludeArtifact>consensus-lab</excludeArtifact>
-              </excludeArtifacts>
-            </configuration>
           </plugin>
         </plugins>
       </build>

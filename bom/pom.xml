@@ -15,6 +15,7 @@
   <name>Consenso :: BOM</name>
   <description>The versions of all Consenso modules</description>
 
+  <!-- ./release publishes exactly these modules. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -77,6 +78,11 @@
         <artifactId>consensus-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -86,7 +92,10 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
-          <flattenMode>bom</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <pomElements>
+            <dependencyManagement>extended_interpolate</dependencyManagement>
+          </pomElements>
         </configuration>
       </plugin>
     </plugins>

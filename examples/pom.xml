@@ -54,7 +54,6 @@
     <dependency>
       <groupId>io.consenso</groupId>
       <artifactId>consensus-cli</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
