@@ -46,8 +46,8 @@ record Credentials(List<X509Certificate> chain, List<String> uris) {
     }
 
     /** Returns why the sender of this message is not who it claims to be. */
-    Optional<String> refusal(Hello hello, TlsOptions options) {
-        if (!hasCertificate() && !(hello.getClient() && options.acceptsAnonymousClients())) {
+    Optional<String> refusal(Hello hello, boolean acceptsAnonymousClients) {
+        if (!hasCertificate() && !(hello.getClient() && acceptsAnonymousClients)) {
             return Optional.of(hello.getFrom() + " has no certificate from a trusted authority");
         }
         return hello.getClient() || isMember(hello.getFrom())

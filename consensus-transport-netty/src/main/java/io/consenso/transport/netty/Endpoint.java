@@ -39,7 +39,7 @@ record Endpoint(
         ConcurrentMap<EventExecutor, Turns> turns) {
     static Endpoint of(NettyOptions options) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
-        Optional<Tls> tls = options.tls().isPresent() ? Optional.of(new Tls(options, log)) : Optional.empty();
+        Optional<Tls> tls = options.usesTls() ? Optional.of(new Tls(options, log)) : Optional.empty();
         Receivers receivers = new Receivers(log);
         // With "true", a closed group also closes every channel that is added later.
         ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /** Addresses, timeouts and limits of a {@link NettyTransport}. */
@@ -179,6 +180,15 @@ public final class NettyOptions {
         return set.tls;
     }
 
+    public Optional<Callable<TlsKeys>> tlsKeys() {
+        return set.tlsKeys;
+    }
+
+    /** Returns whether {@link Builder#tls} or {@link Builder#tlsKeys} is set. */
+    public boolean usesTls() {
+        return set.tls.isPresent() || set.tlsKeys.isPresent();
+    }
+
     public Optional<Supplier<char[]>> tlsPassword() {
         return set.tlsPassword;
     }
@@ -259,6 +269,7 @@ public final class NettyOptions {
         private boolean isPollingSet;
         private boolean isClient;
         private Optional<TlsOptions> tls = Optional.empty();
+        private Optional<Callable<TlsKeys>> tlsKeys = Optional.empty();
         private Optional<Supplier<char[]>> tlsPassword = Optional.empty();
         private Optional<Resolver> resolver = Optional.empty();
 
@@ -354,6 +365,19 @@ public final class NettyOptions {
         /** Encrypts and authenticates all connections. Set it on all members and clients. Default: plain TCP. */
         public Builder tls(TlsOptions files) {
             tls = Optional.of(files);
+            tlsKeys = Optional.empty();
+            return this;
+        }
+
+        /**
+         * Encrypts and authenticates all connections with keys from memory. Of this and {@link #tls}, the last call
+         * counts. The transport calls the source at its start, and then each second on a thread that may block. Changes
+         * apply to new connections. If a later call throws, or its keys are unusable, the transport warns and keeps the
+         * previous ones. Default: none.
+         */
+        public Builder tlsKeys(Callable<TlsKeys> source) {
+            tlsKeys = Optional.of(source);
+            tls = Optional.empty();
             return this;
         }
 

@@ -93,7 +93,7 @@ public final class NettyTransport implements Transport {
      * Listens, unless the options are those of a client, and starts connecting to the peers.
      *
      * @throws java.net.BindException if the address cannot be used; the message names it
-     * @throws IOException if the TLS files cannot be used, or if the class path mixes versions of Netty
+     * @throws IOException if the files or keys for TLS cannot be used, or if the class path mixes versions of Netty
      */
     public static NettyTransport bind(NettyOptions options) throws IOException {
         NettyVersions.check(

@@ -24,12 +24,11 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Adds TLS to connections, with the newest files that were usable. Thread-safe. */
+/** Adds TLS to connections, with the newest files or keys that were usable. Thread-safe. */
 final class Tls {
     static final String PROTOCOL = "TLSv1.3";
 
     private final NettyOptions options;
-    private final TlsOptions paths;
     private final RateLimitedLog log;
     private final HandshakeThreads handshakes;
     private final Administrators administrators;
@@ -40,14 +39,12 @@ final class Tls {
 
     Tls(NettyOptions options, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
-        this.options = options.tlsPassword()
-                .map(password -> options.toBuilder()
-                        .tlsPassword(() -> ofCaller.call(password::get))
-                        .build())
-                .orElse(options);
+        NettyOptions.Builder surrounded = options.toBuilder();
+        options.tlsPassword().ifPresent(password -> surrounded.tlsPassword(() -> ofCaller.call(password::get)));
+        options.tlsKeys().ifPresent(keys -> surrounded.tlsKeys(() -> ofCaller.call(keys::call)));
+        this.options = surrounded.build();
         this.log = log;
-        paths = options.tls().orElseThrow();
-        files = TlsFiles.read(paths);
+        files = TlsFiles.current(this.options);
         context = files.toContext(this.options);
         administrators = new Administrators(log);
         handshakes = new HandshakeThreads(
@@ -79,16 +76,17 @@ final class Tls {
     }
 
     private void reloadNow() {
+        String kind = options.tls().isPresent() ? "files" : "keys";
         try {
-            TlsFiles now = TlsFiles.read(paths);
+            TlsFiles now = TlsFiles.current(options);
             if (!now.equals(files)) {
                 context = now.toContext(options);
                 files = now;
                 log.reset("tls loaded");
-                log.info("tls loaded", "new connections use the changed TLS files");
+                log.info("tls loaded", "new connections use the changed TLS " + kind);
             }
         } catch (IOException e) {
-            log.warn("tls", e.getMessage() + "; the previous files stay in use");
+            log.warn("tls", e.getMessage() + "; the previous " + kind + " stay in use");
         }
     }
 
@@ -128,7 +126,7 @@ final class Tls {
         } catch (CertificateException e) {
             return Optional.of("the certificate of " + hello.getFrom() + " is refused: " + describe(e));
         }
-        return credentials.refusal(hello, paths);
+        return credentials.refusal(hello, files.acceptsAnonymousClients());
     }
 
     Credentials credentials(Channel channel) {

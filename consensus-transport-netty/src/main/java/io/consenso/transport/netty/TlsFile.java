@@ -16,13 +16,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** The content of a file with certificates, a key or a password, at one time. */
-record TlsFile(Path path, Bytes content) {
+/**
+ * The content of a file with certificates, a key or a password, at one time.
+ *
+ * @param name its path, or {@link TlsKeys#NAME} if the program has supplied the content
+ */
+record TlsFile(String name, Bytes content) {
     static final int BYTES_MAX = 4 << 20;
 
     private static final char BYTE_ORDER_MARK = 0xfeff;
 
     static TlsFile read(Path path) throws IOException {
+        String name = path.toString();
         byte[] content;
         try {
             // Opening a pipe may block forever.
@@ -33,13 +38,13 @@ record TlsFile(Path path, Bytes content) {
                 content = in.readNBytes(BYTES_MAX + 1);
             }
         } catch (NoSuchFileException e) {
-            throw unusable(path, "the file does not exist", e);
+            throw unusable(name, "the file does not exist", e);
         } catch (AccessDeniedException e) {
-            throw unusable(path, "this user may not read the file", e);
+            throw unusable(name, "this user may not read the file", e);
         } catch (IOException e) {
-            throw unusable(path, "cannot read it: " + ForeignText.reason(e), e);
+            throw unusable(name, "cannot read it: " + ForeignText.reason(e), e);
         }
-        TlsFile file = new TlsFile(path, Bytes.wrap(content));
+        TlsFile file = new TlsFile(name, Bytes.wrap(content));
         if (content.length > BYTES_MAX) {
             throw file.unusable("the file is longer than " + (BYTES_MAX >> 20) + " MiB");
         }
@@ -56,24 +61,24 @@ record TlsFile(Path path, Bytes content) {
 
     /** Returns an exception that names this file and the cause. */
     IOException unusable(String cause) {
-        return new IOException(message(path, cause));
+        return new IOException(message(name, cause));
     }
 
     IOException unusable(String cause, Throwable error) {
-        return unusable(path, cause, error);
+        return unusable(name, cause, error);
     }
 
-    private static IOException unusable(Path path, String cause, Throwable error) {
-        return new IOException(message(path, cause), error);
+    static IOException unusable(String name, String cause, Throwable error) {
+        return new IOException(message(name, cause), error);
     }
 
-    private static String message(Path path, String cause) {
-        return ForeignText.line("cannot use TLS with " + path + ": " + cause);
+    private static String message(String name, String cause) {
+        return ForeignText.line("cannot use TLS with " + name + ": " + cause);
     }
 
     /** Does not show the content. */
     @Override
     public String toString() {
-        return path.toString();
+        return name;
     }
 }

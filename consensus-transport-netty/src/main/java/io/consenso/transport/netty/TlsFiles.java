@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import static java.util.Objects.requireNonNull;
+
 import io.consenso.ForeignText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The contents of all files for TLS at one time.
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * @param own empty for an anonymous client
  * @param passwords for each key store, the file with its password, if there is one
  */
-record TlsFiles(TlsFile trusted, Optional<Own> own, Map<Path, TlsFile> passwords) {
+record TlsFiles(TlsFile trusted, Optional<Own> own, Map<TlsFile, TlsFile> passwords, boolean acceptsAnonymousClients) {
     static final String KEY = "tls.key";
     static final String PASSWORD = "tls.password";
 
@@ -44,22 +45,41 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<Path, TlsFile> passwords
         }
     }
 
-    static TlsFiles read(TlsOptions options) throws IOException {
-        TlsFile trusted = TlsFile.read(options.trusted());
-        Optional<Own> own = options.identity().isPresent()
-                ? Optional.of(Own.read(options.identity().get()))
-                : Optional.empty();
-        List<TlsFile> all = Stream.concat(
-                        Stream.of(trusted), own.stream().flatMap(files -> Stream.of(files.certificate(), files.key())))
-                .toList();
-        Map<Path, TlsFile> passwords = new HashMap<>();
-        for (TlsFile file : all) {
-            Path password = file.path().resolveSibling(PASSWORD);
-            if (KeyMaterial.isStore(file) && Files.exists(password)) {
-                passwords.put(file.path(), TlsFile.read(password));
-            }
+    /** Reads the files that the options name, or asks the program for its keys. */
+    static TlsFiles current(NettyOptions options) throws IOException {
+        if (options.tls().isPresent()) {
+            return read(options.tls().get());
         }
-        return new TlsFiles(trusted, own, passwords);
+        try {
+            return requireNonNull(options.tlsKeys().orElseThrow().call(), "their source has returned null")
+                    .asFiles();
+        } catch (Exception e) {
+            throw TlsFile.unusable(TlsKeys.NAME, ForeignText.reason(e), e);
+        }
+    }
+
+    static TlsFiles read(TlsOptions options) throws IOException {
+        Map<TlsFile, TlsFile> passwords = new HashMap<>();
+        TlsFile trusted = TlsFile.read(options.trusted());
+        readPassword(trusted, options.trusted(), passwords);
+        Optional<Own> own = Optional.empty();
+        if (options.identity().isPresent()) {
+            TlsOptions.Identity paths = options.identity().get();
+            Own files = Own.read(paths);
+            readPassword(files.key(), paths.key(), passwords);
+            if (!files.certificate().equals(files.key())) {
+                readPassword(files.certificate(), paths.certificate(), passwords);
+            }
+            own = Optional.of(files);
+        }
+        return new TlsFiles(trusted, own, passwords, options.acceptsAnonymousClients());
+    }
+
+    private static void readPassword(TlsFile file, Path beside, Map<TlsFile, TlsFile> passwords) throws IOException {
+        Path password = beside.resolveSibling(PASSWORD);
+        if (KeyMaterial.isStore(file) && Files.exists(password)) {
+            passwords.put(file, TlsFile.read(password));
+        }
     }
 
     /**
@@ -68,6 +88,9 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<Path, TlsFile> passwords
      * @throws IOException with the file at fault and the cause
      */
     TlsContext toContext(NettyOptions options) throws IOException {
+        if (own.isEmpty() && !options.isClient()) {
+            throw trusted.unusable("a member needs a certificate and a key");
+        }
         List<X509Certificate> authorities = parse(trusted, options).certificates();
         Optional<OwnCertificate> identity =
                 own.isPresent() ? Optional.of(identity(own.get(), options)) : Optional.empty();
@@ -106,7 +129,7 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<Path, TlsFile> passwords
                 throw store.unusable("the supplier of its password has failed: " + ForeignText.reason(e), e);
             }
         }
-        TlsFile file = passwords.get(store.path());
+        TlsFile file = passwords.get(store);
         return (file == null ? "" : file.text().lines().findFirst().orElse("")).toCharArray();
     }
 }
