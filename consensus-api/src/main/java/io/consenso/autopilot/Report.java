@@ -46,13 +46,12 @@ record Report(
         Membership members = status.membership();
         boolean isCommitted = members.index() <= status.commitIndex();
         boolean leadsSettled = status.role() == Role.LEADER && members.change().isEmpty() && isCommitted;
-        Health health = replica.health();
         return new Report(
                 replica.standing(),
                 replica.identity(),
                 replica.isWitness(),
-                // The rest is advice, which may quote the reports of others.
-                new Health(health.isLive(), health.problem().map(problem -> problem.split("; ", 2)[0])),
+                // The advice may quote the reports of others.
+                replica.healthWithoutAdvice(),
                 wanted.current(),
                 refusesFounding,
                 isCommitted ? members.index() : 0,

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
-import static io.consenso.runtime.Replica.Builder.required;
+import static io.consenso.runtime.ReplicaSettings.required;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.internal.node.AddressBook;

@@ -23,24 +23,16 @@ import io.consenso.Standing;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.Status;
-import io.consenso.Version;
 import io.consenso.ViewableState;
 import io.consenso.engine.EngineFactory;
-import io.consenso.runtime.internal.apply.ReplicationStyle;
-import io.consenso.runtime.internal.log.GroupSetup;
-import io.consenso.runtime.internal.log.StoredState;
-import io.consenso.runtime.internal.member.LongIds;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
-import io.consenso.runtime.internal.node.KnownIdentity;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.node.ReplicaHost;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -71,7 +63,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     private final String group;
     private final RunningReplica running;
 
-    private Replica(Node node, String group, RunningReplica running) {
+    Replica(Node node, String group, RunningReplica running) {
         this.node = node;
         this.group = group;
         this.running = running;
@@ -345,6 +337,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return running.health();
     }
 
+    /** Does the same as {@link #health}, but the problem is not followed by the {@link #advice}. */
+    public Health healthWithoutAdvice() {
+        return running.healthWithoutAdvice();
+    }
+
     /**
      * Returns what is damaged in the stored data of this replica, until the replica has replaced it. Never waits for the
      * disk.
@@ -392,24 +389,13 @@ public final class Replica implements GroupCalls, AutoCloseable {
     public static final class Builder {
         private final @Nullable Node owner;
         private final BorrowedParts borrowed = new BorrowedParts();
-        private String group = "default";
-        private Collection<PeerId> voters = List.of();
-        private boolean hasDefaultVoters;
-        private @Nullable EngineFactory<?> engine;
-        private @Nullable ReplicatedState state;
-        private ReplicaOptions options = ReplicaOptions.defaults();
-        private Set<PeerId> formWithout = Set.of();
-        private boolean replaceLostStorage;
-        private Collection<PeerId> witnesses = List.of();
-        private boolean joins;
-        private boolean mayFound;
-        private final List<ReplicaListener> listeners = new ArrayList<>();
+        private final ReplicaSettings settings = new ReplicaSettings();
 
         Builder(Node node, String group) {
             owner = node;
-            this.group = group;
-            voters = node.resources().addresses().configuredPeers();
-            hasDefaultVoters = true;
+            settings.group = group;
+            settings.voters = node.resources().addresses().configuredPeers();
+            settings.hasDefaultVoters = true;
         }
 
         private Builder() {
@@ -424,8 +410,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * Peers that have only joined another group are not among them. For a stored group, the members that formed it.
          */
         public Builder voters(Collection<PeerId> peers) {
-            voters = List.copyOf(peers);
-            hasDefaultVoters = false;
+            settings.voters = List.copyOf(peers);
+            settings.hasDefaultVoters = false;
             return this;
         }
 
@@ -438,7 +424,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * Membership#withWitness}.
          */
         public Builder witnesses(Collection<PeerId> peers) {
-            witnesses = List.copyOf(peers);
+            settings.witnesses = List.copyOf(peers);
             return this;
         }
 
@@ -447,7 +433,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * it. It needs no list of members, because the group tells it. Set it at every start.
          */
         public Builder join() {
-            joins = true;
+            settings.joins = true;
             return this;
         }
 
@@ -457,13 +443,13 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * backup waits only for the latter.
          */
         public Builder joinOrFound() {
-            mayFound = true;
+            settings.mayFound = true;
             return join();
         }
 
         /** Sets the protocol. Required. */
         public Builder engine(EngineFactory<?> factory) {
-            engine = Objects.requireNonNull(factory);
+            settings.engine = Objects.requireNonNull(factory);
             return this;
         }
 
@@ -473,19 +459,19 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * (passive). Required, except for a witness, which ignores it. Only the replica may use it from now on.
          */
         public Builder stateMachine(ReplicatedState replicated) {
-            state = Objects.requireNonNull(replicated);
+            settings.state = Objects.requireNonNull(replicated);
             return this;
         }
 
         /** Sets limits, deadlines and snapshot triggers. */
         public Builder options(ReplicaOptions bounds) {
-            options = Objects.requireNonNull(bounds);
+            settings.options = Objects.requireNonNull(bounds);
             return this;
         }
 
         /** Adds a listener. */
         public Builder listener(ReplicaListener listener) {
-            listeners.add(Objects.requireNonNull(listener));
+            settings.listeners.add(Objects.requireNonNull(listener));
             return this;
         }
 
@@ -495,7 +481,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * group is formed.
          */
         public Builder formWithout(Collection<PeerId> missing) {
-            formWithout = Set.copyOf(missing);
+            settings.formWithout = Set.copyOf(missing);
             return this;
         }
 
@@ -506,7 +492,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * has no effect if they know the storage. A group with witnesses does not accept it.
          */
         public Builder replaceLostStorage(boolean lost) {
-            replaceLostStorage = lost;
+            settings.replaceLostStorage = lost;
             return this;
         }
 
@@ -514,7 +500,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
         @Deprecated
         public Builder group(String name) {
             requireNoNode("group");
-            group = Node.requireUnreserved(name);
+            settings.group = Node.requireUnreserved(name);
             return this;
         }
 
@@ -569,92 +555,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * @throws IOException if the storage cannot be read, or has damage that no other member can replace
          */
         public Replica start() throws IOException {
-            return owner == null ? borrowed.start(group, this::startOn) : startOn(owner);
-        }
-
-        private Replica startOn(Node node) throws IOException {
-            EngineFactory<?> protocol = required(engine, "engine");
-            ReplicationStyle replication = witnesses.contains(node.self())
-                    ? new ReplicationStyle.Witness()
-                    : ReplicationStyle.of(required(state, "stateMachine"));
-            LongIds.requireAllowed(options, List.of(node.self()));
-            node.acquire(group);
-            Replica replica;
-            try {
-                node.resources()
-                        .storage()
-                        .reuseGroup(
-                                group,
-                                () -> StoredState.emptyWithId(
-                                        node.resources().host().random().nextLong() | 1));
-                Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
-                GroupSetup<?> setup = new GroupSetup<>(founders, mayFound, protocol, replication.style());
-                replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
-            } catch (Throwable t) {
-                node.release(group);
-                throw t;
-            }
-            node.started(group, replica);
-            return replica;
-        }
-
-        private Collection<PeerId> storedOrGivenVoters(Node node, EngineFactory<?> protocol) throws IOException {
-            if (!hasDefaultVoters) {
-                return voters;
-            }
-            Storage storage = node.resources().storage();
-            Optional<Membership> stored =
-                    new StoredState(storage.log(group).hardState(), storage.storageId(), protocol.name()).founders();
-            return stored.isPresent() ? stored.get().voters() : voters;
-        }
-
-        private Membership founders(Node node, EngineFactory<?> protocol) throws IOException {
-            Membership membership = Membership.of(storedOrGivenVoters(node, protocol), witnesses);
-            if (!membership.contains(node.self())) {
-                throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
-            }
-            LongIds.requireAllowed(options, membership.voters());
-            requireMajority(membership, formWithout);
-            if (replaceLostStorage && !witnesses.isEmpty()) {
-                // The confirmations do not show that a replica with data has each committed command.
-                throw new IllegalArgumentException(
-                        "a group with witnesses does not accept replaceLostStorage; remove the "
-                                + "replica with changeMembership, start it with join, and add it again");
-            }
-            return membership;
-        }
-
-        private ReplicaContext context(Node node, GroupSetup<?> setup) {
-            ReplicaHost host = new ReplicaHost(node.resources().host());
-            Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
-            Version version = setup.kind().supported(options);
-            return new ReplicaContext(
-                    node.resources(),
-                    group,
-                    host,
-                    options,
-                    version,
-                    formWithout,
-                    replaceLostStorage,
-                    callbacks,
-                    new KnownIdentity());
-        }
-
-        private static void requireMajority(Membership membership, Set<PeerId> missing) {
-            long present = membership.voters().stream()
-                    .filter(peer -> !missing.contains(peer))
-                    .count();
-            if (present < membership.majority()) {
-                throw new IllegalArgumentException("without " + missing + " too few of the voters "
-                        + membership.voters() + " are left to form a group");
-            }
-        }
-
-        static <T> T required(@Nullable T part, String name) {
-            if (part == null) {
-                throw new IllegalStateException("a replica needs ." + name + "(...)");
-            }
-            return part;
+            return owner == null ? borrowed.start(settings.group, settings::startOn) : settings.startOn(owner);
         }
     }
 }

@@ -11,9 +11,14 @@ import java.util.function.Supplier;
 /** Tells what keeps a replica from serving. Never waits for the disk or the state machine. Thread-safe. */
 record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optional<String>> advice) {
     Health health() {
+        Health bare = withoutAdvice();
+        return bare.isLive() ? new Health(true, bare.problem().map(this::withAdvice)) : bare;
+    }
+
+    Health withoutAdvice() {
         Optional<String> end =
                 parts.isClosed() ? Optional.of("closed") : parts.loop.fault().map(cause -> "halted: " + cause);
-        return new Health(end.isEmpty(), end.or(() -> problem().map(this::withAdvice)));
+        return new Health(end.isEmpty(), end.or(this::problem));
     }
 
     private String withAdvice(String problem) {

@@ -272,6 +272,10 @@ public final class RunningReplica implements ServedReplica {
         return health.health();
     }
 
+    public Health healthWithoutAdvice() {
+        return health.withoutAdvice();
+    }
+
     public Optional<String> damage() {
         return health.damage();
     }

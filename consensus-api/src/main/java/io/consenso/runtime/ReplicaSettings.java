@@ -1,0 +1,131 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.Version;
+import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.internal.apply.ReplicationStyle;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.member.LongIds;
+import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.KnownIdentity;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.node.ReplicaHost;
+import io.consenso.runtime.internal.replica.RunningReplica;
+import io.consenso.spi.Storage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Replica.Builder} has collected. Checks it, and starts a replica with it. */
+final class ReplicaSettings {
+    final List<ReplicaListener> listeners = new ArrayList<>();
+    String group = "default";
+    Collection<PeerId> voters = List.of();
+    boolean hasDefaultVoters;
+    Collection<PeerId> witnesses = List.of();
+    Set<PeerId> formWithout = Set.of();
+    boolean replaceLostStorage;
+    boolean joins;
+    boolean mayFound;
+    ReplicaOptions options = ReplicaOptions.defaults();
+
+    @Nullable
+    EngineFactory<?> engine;
+
+    @Nullable
+    ReplicatedState state;
+
+    Replica startOn(Node node) throws IOException {
+        EngineFactory<?> protocol = required(engine, "engine");
+        ReplicationStyle replication = witnesses.contains(node.self())
+                ? new ReplicationStyle.Witness()
+                : ReplicationStyle.of(required(state, "stateMachine"));
+        LongIds.requireAllowed(options, List.of(node.self()));
+        node.acquire(group);
+        Replica replica;
+        try {
+            node.resources()
+                    .storage()
+                    .reuseGroup(
+                            group,
+                            () -> StoredState.emptyWithId(
+                                    node.resources().host().random().nextLong() | 1));
+            Optional<Membership> founders = joins ? Optional.empty() : Optional.of(founders(node, protocol));
+            GroupSetup<?> setup = new GroupSetup<>(founders, mayFound, protocol, replication.style());
+            replica = new Replica(node, group, new RunningReplica(context(node, setup), setup, replication));
+        } catch (Throwable t) {
+            node.release(group);
+            throw t;
+        }
+        node.started(group, replica);
+        return replica;
+    }
+
+    private Collection<PeerId> storedOrGivenVoters(Node node, EngineFactory<?> protocol) throws IOException {
+        if (!hasDefaultVoters) {
+            return voters;
+        }
+        Storage storage = node.resources().storage();
+        Optional<Membership> stored =
+                new StoredState(storage.log(group).hardState(), storage.storageId(), protocol.name()).founders();
+        return stored.isPresent() ? stored.get().voters() : voters;
+    }
+
+    private Membership founders(Node node, EngineFactory<?> protocol) throws IOException {
+        Membership membership = Membership.of(storedOrGivenVoters(node, protocol), witnesses);
+        if (!membership.contains(node.self())) {
+            throw new IllegalArgumentException(node.self() + " is not among the voters " + membership.voters());
+        }
+        LongIds.requireAllowed(options, membership.voters());
+        requireMajority(membership, formWithout);
+        if (replaceLostStorage && !witnesses.isEmpty()) {
+            // The confirmations do not show that a replica with data has each committed command.
+            throw new IllegalArgumentException(
+                    "a group with witnesses does not accept replaceLostStorage; remove the "
+                            + "replica with changeMembership, start it with join, and add it again");
+        }
+        return membership;
+    }
+
+    private ReplicaContext context(Node node, GroupSetup<?> setup) {
+        ReplicaHost host = new ReplicaHost(node.resources().host());
+        Callbacks callbacks = new Callbacks(group + "/" + node.self(), host, listeners);
+        Version version = setup.kind().supported(options);
+        return new ReplicaContext(
+                node.resources(),
+                group,
+                host,
+                options,
+                version,
+                formWithout,
+                replaceLostStorage,
+                callbacks,
+                new KnownIdentity());
+    }
+
+    private static void requireMajority(Membership membership, Set<PeerId> missing) {
+        long present = membership.voters().stream()
+                .filter(peer -> !missing.contains(peer))
+                .count();
+        if (present < membership.majority()) {
+            throw new IllegalArgumentException("without " + missing + " too few of the voters "
+                    + membership.voters() + " are left to form a group");
+        }
+    }
+
+    static <T> T required(@Nullable T part, String name) {
+        if (part == null) {
+            throw new IllegalStateException("a replica needs ." + name + "(...)");
+        }
+        return part;
+    }
+}
