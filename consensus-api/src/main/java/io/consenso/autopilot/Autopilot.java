@@ -11,6 +11,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,8 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a replica in the same way on every process and at every start, and keeps its group at the wanted members.
@@ -41,8 +40,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class Autopilot implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Autopilot.class);
-
     private final Replica replica;
     private final PeerId self;
     private final String name;
@@ -54,10 +51,8 @@ public final class Autopilot implements AutoCloseable {
     private final Host.Lane lane;
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
-    /** Completes when the group can do without this replica after a call of {@link #close}, or when the replica is closed. */
-    private final CompletableFuture<Boolean> left = new CompletableFuture<>();
-
-    private volatile boolean isLeaving;
+    /** Present from the first call of {@link #close} on. */
+    private volatile Optional<Departure> departure = Optional.empty();
 
     // Lane only.
     private @Nullable Membership members;
@@ -128,8 +123,12 @@ public final class Autopilot implements AutoCloseable {
                         .map(peer -> "has met a group at " + peer
                                 + "; start the members of that group, restore a backup, or restart it to begin empty")
                 : Optional.of(
-                        "may not found one; start the members that have the data, restore a backup, or allow founding to begin empty");
-        return Report.of(replica, reader.get(), refusal);
+                        "may not found one; start the members that have the data, restore a backup, or, if the group is new, allow founding");
+        return Report.of(
+                replica,
+                reader.get(),
+                refusal,
+                departure.filter(Departure::stopsSoon).isPresent());
     }
 
     private void decide() {
@@ -143,9 +142,8 @@ public final class Autopilot implements AutoCloseable {
                     : List.of(new Entering(now).next());
             actions.take(steps, status, nowNanos);
         }
-        if (isLeaving && mayStop(now)) {
-            left.complete(true);
-        }
+        replica.setAwaitsFounding(own.health().isLive() && new Entering(now).awaitsFounding());
+        departure.ifPresent(Departure::check);
         survey.ask(contacts(now), nowNanos);
     }
 
@@ -179,21 +177,6 @@ public final class Autopilot implements AutoCloseable {
         return peers;
     }
 
-    /** The log of this replica is not enough: the group needs a member until its removal is committed. */
-    private boolean mayStop(Situation now) {
-        boolean isRemoved = !now.saying(
-                        now.answers().keySet(),
-                        report -> !report.ledMembers().isEmpty()
-                                && !report.ledMembers().contains(self)
-                                && report.membersIndex() >= now.members().index())
-                .isEmpty();
-        return isRemoved || now.wanted().contains(self) || !isOfUse(now.own());
-    }
-
-    private static boolean isOfUse(Report own) {
-        return own.hasGroup() && own.health().isLive();
-    }
-
     /**
      * Closes the replica. If it is not wanted any more, first waits for its removal, at most {@link
      * AutopilotOptions#leaveTimeout}. So a group can shrink below its majority although the processes are stopped as soon
@@ -201,35 +184,35 @@ public final class Autopilot implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (isOfUse(report()) && !isStopped.get()) {
-            leaveIfUnwanted();
-        }
-        stop();
-        replica.close();
+        closeAll(List.of(this));
     }
 
-    private void leaveIfUnwanted() {
-        CompletableFuture<?> read = CompletableFuture.anyOf(reader.readNow(), left);
-        host.await(read, Math.min(options.settleNanos(), options.leaveTimeout().toNanos()));
-        Wanted wanted = reader.get();
-        if (wanted.failure().isEmpty() && !wanted.contains(self) && !left.isDone()) {
-            isLeaving = true;
-            LOG.info("{}: is not wanted any more, and stops when the group has removed it", name);
-            host.await(left, options.leaveTimeout().toNanos());
-            if (!left.isDone()) {
-                LOG.warn(
-                        "{}: stops before its removal: {}",
-                        name,
-                        replica.advice().orElse("the leader does not answer"));
-            }
+    /** Does the same as {@link #close} for several groups, which wait for their removals at the same time. */
+    public static void closeAll(Collection<Autopilot> autopilots) {
+        List<Autopilot> all = List.copyOf(autopilots);
+        List<Departure> departures = all.stream().map(Autopilot::depart).toList();
+        departures.forEach(Departure::awaitList);
+        departures.forEach(Departure::awaitRemoval);
+        for (Autopilot autopilot : all) {
+            autopilot.stop();
+            autopilot.replica.close();
         }
+    }
+
+    private synchronized Departure depart() {
+        Departure begun = departure.orElseGet(() -> new Departure(replica, reader, survey, options));
+        departure = Optional.of(begun);
+        if (isStopped.get()) {
+            begun.end();
+        }
+        return begun;
     }
 
     private void stop() {
         if (isStopped.compareAndSet(false, true)) {
             survey.close();
             closeLanes();
-            left.complete(true);
+            departure.ifPresent(Departure::end);
         }
     }
 

@@ -11,7 +11,8 @@ import java.time.Duration;
  *     stayed the same for four intervals, and on answers to the questions of the last six
  * @param mayFound whether empty processes may found a group. Without this, a group whose disks are all lost waits for a
  *     restore instead of beginning empty
- * @param leaveTimeout how long {@link Autopilot#close} waits for the removal of a member that is not wanted any more
+ * @param leaveTimeout how long {@link Autopilot#close} waits for the removal of a member that is not wanted any more. It
+ *     should be 40 intervals
  */
 public record AutopilotOptions(Duration interval, boolean mayFound, Duration leaveTimeout) {
     private static final Duration LONGEST = Duration.ofDays(1);

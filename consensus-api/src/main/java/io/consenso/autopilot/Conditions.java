@@ -21,13 +21,13 @@ record Conditions(Situation now, long settleNanos) {
                         peer,
                         report -> report.phase() == Phase.MEMBER
                                 && report.health().isReady()
-                                && !isForeign(report)
+                                && !isForeign(peer)
                                 && !hasOtherStorage(peer, report));
     }
 
     /** Returns whether the peer runs, and has no data that would keep it from following this group. */
     boolean isUsable(PeerId peer) {
-        return now.says(peer, report -> report.health().isLive() && !isForeign(report));
+        return now.says(peer, report -> report.health().isLive()) && !isForeign(peer);
     }
 
     /** Returns whether this member has said that it lacks its storage, after the members last changed. */
@@ -55,13 +55,17 @@ record Conditions(Situation now, long settleNanos) {
 
     /** Returns whether the peer knows committed members that this process lacks. */
     boolean isAhead(PeerId peer) {
-        return now.says(
-                peer,
-                report -> !isForeign(report)
-                        && report.membersIndex() > now.members().index());
+        return !isForeign(peer)
+                && now.says(
+                        peer, report -> report.membersIndex() > now.members().index());
     }
 
-    boolean isForeign(Report report) {
+    /** Returns whether the peer has said that it has the data of another group or history. */
+    boolean isForeign(PeerId peer) {
+        return now.says(peer, report -> differs(report) || isOfEarlierGroup(peer, report));
+    }
+
+    private boolean differs(Report report) {
         if (!report.hasGroup()) {
             return report.phase() == Phase.RESTORED;
         }
@@ -70,6 +74,14 @@ record Conditions(Situation now, long settleNanos) {
                 || report.identity()
                         .flatMap(other -> own.identity().filter(other::differsFrom))
                         .isPresent();
+    }
+
+    /** While a member is silent, a new group has no id. Only a member can learn it before a replica that is ready. */
+    private boolean isOfEarlierGroup(PeerId peer, Report report) {
+        return report.groupId() != 0
+                && now.own().groupId() == 0
+                && now.own().health().isReady()
+                && (!now.members().contains(peer) || hasOtherStorage(peer, report));
     }
 
     /** Says what is wrong with these peers. */
@@ -83,7 +95,7 @@ record Conditions(Situation now, long settleNanos) {
             return now.wanted().contains(peer)
                     ? "does not answer (start it, or take it from the wanted members)"
                     : "does not answer (start it, so that it can be removed)";
-        } else if (isForeign(report.get())) {
+        } else if (isForeign(peer)) {
             return "has the data of another group or history (if that is the wrong one, delete it there)";
         } else if (now.members().contains(peer) && hasLostStorage(peer)) {
             return report.get().phase() == Phase.FOUNDING

@@ -34,6 +34,14 @@ record Entering(Situation now) {
         return now.ifSettled(asEmpty());
     }
 
+    /** Returns whether this process may found the group, and has heard of none although one had the time to reach it. */
+    boolean awaitsFounding() {
+        return (now.own().phase() == Phase.EMPTY || now.own().phase() == Phase.FOUNDING)
+                && now.own().refusesFounding().isEmpty()
+                && now.wanted().isSettled()
+                && now.saying(now.answers().keySet(), Report::hasGroup).isEmpty();
+    }
+
     /**
      * A founder that has lost its disk must still confirm those that are not members yet, or they count as lost, too. It
      * does not become a member that way, because a founder that is one knows the lost storage. That founder also keeps
@@ -83,7 +91,8 @@ record Entering(Situation now) {
                 .toList();
         return "founds the group " + founders
                 + (missing.isEmpty()
-                        ? ""
+                        ? ". If this lasts, see the logs: a founder may have another engine or other settings. Then"
+                                + " correct them, and delete its data"
                         : ", and waits for " + missing
                                 + ". Start them. If the group was never formed, delete the data of " + now.self());
     }
@@ -154,7 +163,7 @@ record Entering(Situation now) {
                 .or(() -> silent.isEmpty()
                         ? Optional.empty()
                         : Optional.of("waits for an answer from " + silent + ", which may have the data of a group;"
-                                + " start all wanted members"))
+                                + " start all wanted members, each with this group"))
                 .map(Step.Wait::new);
     }
 

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  * @param membersIndex the index of its members, if it knows that they are committed; otherwise 0
  * @param ledMembers the committed members, if it leads and no change is in progress; otherwise empty
  * @param advice what its autopilot waits for
+ * @param stopsSoon whether it is closing, and has waited for its removal for half of its time
  */
 record Report(
         Standing standing,
@@ -39,9 +40,10 @@ record Report(
         Optional<String> refusesFounding,
         long membersIndex,
         Set<PeerId> ledMembers,
-        Optional<String> advice) {
+        Optional<String> advice,
+        boolean stopsSoon) {
 
-    static Report of(Replica replica, Wanted wanted, Optional<String> refusesFounding) {
+    static Report of(Replica replica, Wanted wanted, Optional<String> refusesFounding, boolean stopsSoon) {
         Status status = replica.status();
         Membership members = status.membership();
         boolean isCommitted = members.index() <= status.commitIndex();
@@ -56,7 +58,8 @@ record Report(
                 refusesFounding,
                 isCommitted ? members.index() : 0,
                 leadsSettled ? members.members().keySet() : Set.of(),
-                replica.advice());
+                replica.advice(),
+                stopsSoon);
     }
 
     Phase phase() {
@@ -68,6 +71,11 @@ record Report(
         return phase() == Phase.MEMBER || phase() == Phase.OUTSIDE;
     }
 
+    /** Returns the id of its group, or 0 if it knows none. */
+    long groupId() {
+        return identity.map(GroupIdentity::groupId).orElse(0L);
+    }
+
     ProcessState encode() {
         ProcessState.Builder state = ProcessState.newBuilder()
                 .setPhase(phase().name())
@@ -75,6 +83,7 @@ record Report(
                 .setWitness(isWitness)
                 .setLive(health.isLive())
                 .setMembersIndex(membersIndex)
+                .setStopsSoon(stopsSoon)
                 .addAllLedMembers(names(ledMembers));
         standing.founders()
                 .ifPresent(founders -> state.addAllFounders(names(founders.voters()))
@@ -106,7 +115,8 @@ record Report(
                 text(state.hasRefusesFounding(), state.getRefusesFounding()),
                 state.getMembersIndex(),
                 ids(state.getLedMembersList()),
-                text(state.hasAdvice(), state.getAdvice()));
+                text(state.hasAdvice(), state.getAdvice()),
+                state.getStopsSoon());
     }
 
     private static Optional<String> text(boolean isPresent, String text) {

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * with a new storage is removed, and is then missing like any other.
  */
 final class Steering {
+    private static final String REMEDY = "Give them their disks back. Otherwise stop all processes, and run consenso"
+            + " recover on one that has its data, or restore a backup";
+
     private final Situation now;
     private final Conditions conditions;
     private final Membership members;
@@ -40,7 +43,7 @@ final class Steering {
     List<Step> next() {
         Set<PeerId> concerned = new TreeSet<>(members.members().keySet());
         concerned.addAll(wanted.members().keySet());
-        concerned.removeIf(peer -> now.says(peer, conditions::isForeign));
+        concerned.removeIf(conditions::isForeign);
         try {
             return outdated(concerned)
                     .or(() -> lossOfMajority(members.voters()))
@@ -62,13 +65,14 @@ final class Steering {
 
     private List<Step> changes() {
         List<Step> steps = new ArrayList<>(removeUseless());
+        steps.addAll(removeHealthy(urgent()));
         steps.addAll(add());
         storeAddresses().ifPresent(steps::add);
         List<PeerId> lacking =
                 among(wanted.members().keySet(), peer -> !members.isVoter(peer) || !conditions.isHealthy(peer));
         // A healthy member stays until the wanted ones can do without it.
         if (lacking.isEmpty()) {
-            steps.addAll(removeHealthy());
+            steps.addAll(removeHealthy(among(members.members().keySet(), peer -> !wanted.contains(peer))));
         } else if (lacking.stream().allMatch(this::isSurplusWitness)) {
             among(members.witnesses(), peer -> !wanted.contains(peer))
                     .forEach(peer -> steps.add(remove(peer, "is not wanted")));
@@ -95,12 +99,24 @@ final class Steering {
         }
         // After a restore or a recovery, this process is the one that is left over.
         List<PeerId> serving = now.saying(
-                unhealthy,
-                report -> conditions.isForeign(report) && report.health().isReady());
-        return Optional.of(new Step.Wait(
-                isTooMany(serving, members.voters())
-                        ? serving + " serve another group or history; to join it, delete the data of " + now.self()
-                        : "waits for a healthy majority: " + conditions.describe(unhealthy)));
+                among(unhealthy, conditions::isForeign),
+                report -> report.health().isReady());
+        if (isTooMany(serving, members.voters())) {
+            return Optional.of(new Step.Wait(
+                    serving + " serve another group or history; to join it, delete the data of " + now.self()));
+        }
+        return Optional.of(
+                new Step.Wait("waits for a healthy majority: " + conditions.describe(unhealthy) + lossBesideWitness()));
+    }
+
+    /** A witness elects no replica that lacks a command, so one lost disk can stop the group. */
+    private String lossBesideWitness() {
+        List<PeerId> lost =
+                among(members.voters(), peer -> !members.isWitness(peer) && conditions.hasLostStorage(peer));
+        boolean allAnswer = now.answers().keySet().containsAll(members.voters());
+        return lost.isEmpty() || members.witnesses().isEmpty() || !allAnswer
+                ? ""
+                : ". If this lasts, only " + lost + " had the newest commands. " + REMEDY;
     }
 
     private Optional<Step> lossOfMajority(Set<PeerId> voters) {
@@ -117,8 +133,7 @@ final class Steering {
                                 + " complete the founding, for which all founders must reach each other"
                                 + (silent.isEmpty() ? "" : ": " + conditions.describe(silent))
                                 + ". If they can, ")
-                + lost + " of " + voters + " have lost their data. Give them their disks back. Otherwise stop all"
-                + " processes, and run consenso recover on one that has its data, or restore a backup"));
+                + lost + " of " + voters + " have lost their data. " + REMEDY));
     }
 
     /** Returns whether the voters have no majority without these. */
@@ -139,6 +154,8 @@ final class Steering {
         List<PeerId> behind = among(change.voters(), peer -> !conditions.isHealthy(peer));
         if (!change.isDecided() && !failed.isEmpty()) {
             return new Step.Change("stops adding " + failed, members.withoutChange());
+        } else if (!change.isDecided() && !joining.isEmpty() && !urgent().isEmpty()) {
+            return new Step.Change("stops adding " + joining + ", to remove " + urgent(), members.withoutChange());
         } else if (!change.isDecided() && isTooMany(among(behind, members::isVoter), change.voters())) {
             return new Step.Change(
                     "stops the change to " + change.voters() + ", which have no healthy majority",
@@ -159,6 +176,21 @@ final class Steering {
                                 .filter(peer -> !wanted.contains(peer) && !conditions.isHealthy(peer))
                                 .map(peer -> remove(peer, "is not wanted")))
                 .toList();
+    }
+
+    /**
+     * Returns the unwanted voters that are about to stop, if that would cost the majority and their removal keeps it. The
+     * healthy voters that stay must be a majority of the wanted members, so no command gets fewer copies than planned.
+     */
+    private List<PeerId> urgent() {
+        List<PeerId> stopping =
+                among(members.voters(), peer -> !wanted.contains(peer) && now.says(peer, Report::stopsSoon));
+        List<PeerId> missing = among(members.voters(), peer -> stopping.contains(peer) || !conditions.isHealthy(peer));
+        int staying = among(members.voters(), peer -> wanted.contains(peer) && conditions.isHealthy(peer))
+                .size();
+        boolean areEnough =
+                2 * staying > Math.max(wanted.members().size(), members.voters().size() - stopping.size());
+        return areEnough && isTooMany(missing, members.voters()) ? among(stopping, this::mayLeave) : List.of();
     }
 
     /** At most half of the voters can be witnesses. */
@@ -209,10 +241,11 @@ final class Steering {
                         : conditions.describe(lacking));
     }
 
-    private List<Step> removeHealthy() {
-        List<PeerId> unwanted = among(members.members().keySet(), peer -> !wanted.contains(peer));
+    private List<Step> removeHealthy(List<PeerId> unwanted) {
         if (leader.filter(unwanted::contains).isPresent()) {
-            List<PeerId> successors = among(wanted.members().keySet(), peer -> !members.isWitness(peer));
+            List<PeerId> successors = among(
+                    wanted.members().keySet(),
+                    peer -> members.isVoter(peer) && !members.isWitness(peer) && conditions.isHealthy(peer));
             return successors.isEmpty()
                     ? List.of(new Step.Wait("all wanted members are witnesses; add one with data"))
                     : successors.stream().<Step>map(Step.HandOver::new).toList();

@@ -25,7 +25,6 @@ import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.ViewableState;
 import io.consenso.engine.EngineFactory;
-import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.replica.RunningReplica;
@@ -62,6 +61,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     private final Node node;
     private final String group;
     private final RunningReplica running;
+    private volatile boolean awaitsFounding;
 
     Replica(Node node, String group, RunningReplica running) {
         this.node = node;
@@ -298,6 +298,20 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /** Returns the line of {@link #advise}, which the autopilot sets. */
     public Optional<String> advice() {
         return running.advice();
+    }
+
+    /**
+     * Returns whether the autopilot waits to found this group, and has heard of no existing one. A group that a rolling
+     * upgrade adds is founded only when the last process has it. So a readiness probe that covers other groups, too, must
+     * leave this replica out.
+     */
+    public boolean awaitsFounding() {
+        return awaitsFounding;
+    }
+
+    /** Sets the result of {@link #awaitsFounding}, as the autopilot does. */
+    public void setAwaitsFounding(boolean awaits) {
+        awaitsFounding = awaits;
     }
 
     /**

@@ -89,9 +89,8 @@ final class ReplicaSettings {
         requireMajority(membership, formWithout);
         if (replaceLostStorage && !witnesses.isEmpty()) {
             // The confirmations do not show that a replica with data has each committed command.
-            throw new IllegalArgumentException(
-                    "a group with witnesses does not accept replaceLostStorage; remove the "
-                            + "replica with changeMembership, start it with join, and add it again");
+            throw new IllegalArgumentException("a group with witnesses does not accept replaceLostStorage; remove the "
+                    + "replica with changeMembership, start it with join, and add it again");
         }
         return membership;
     }
@@ -117,8 +116,8 @@ final class ReplicaSettings {
                 .filter(peer -> !missing.contains(peer))
                 .count();
         if (present < membership.majority()) {
-            throw new IllegalArgumentException("without " + missing + " too few of the voters "
-                    + membership.voters() + " are left to form a group");
+            throw new IllegalArgumentException("without " + missing + " too few of the voters " + membership.voters()
+                    + " are left to form a group");
         }
     }
 

@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <ul>
  *   <li>{@code /live} has the status 200, or 503 if a replica has halted.
- *   <li>{@code /ready} has the status 200 if there is a replica and all are ready, otherwise 503.
+ *   <li>{@code /ready} has the status 200 if there is a replica and all are ready, otherwise 503. Beside other groups,
+ *       one that {@linkplain io.consenso.runtime.Replica#awaitsFounding awaits its founding} does not count.
  *   <li>{@code /metrics} has those of {@link NodeMetrics} and {@link ReplicaMetrics}, in the text format of Prometheus.
  * </ul>
  *

@@ -24,9 +24,14 @@ record Probe(boolean isPassed, String text) {
     }
 
     static Probe ready(Map<String, Replica> groups) {
+        // Otherwise a rolling upgrade that adds a group would stop at its first process.
+        boolean allAreNew = groups.values().stream().allMatch(Replica::awaitsFounding);
         String problems = groups.isEmpty()
                 ? "no replica runs\n"
-                : lines(groups, replica -> replica.health().problem());
+                : lines(
+                        groups,
+                        replica ->
+                                replica.health().problem().filter(problem -> allAreNew || !replica.awaitsFounding()));
         return problems.isEmpty()
                 ? new Probe(true, "ready\n" + lines(groups, Replica::advice))
                 : new Probe(false, problems);

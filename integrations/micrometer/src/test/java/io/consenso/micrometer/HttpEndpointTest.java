@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.WantedMembers;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
@@ -21,6 +23,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -135,6 +138,17 @@ class HttpEndpointTest {
         close(first);
         assertThat(request("GET /ready")).isEqualTo("503 no replica runs\n");
         assertThat(request("GET /metrics")).doesNotContain("group=");
+    }
+
+    @Test
+    void aGroupThatAwaitsItsFoundingDoesNotStopARollingUpgrade() throws IOException {
+        cluster.simulation().node(PeerId.of("n2"));
+        WantedMembers both = () -> Map.of(self, "n1", PeerId.of("n2"), "n2");
+        var unused = inProcess(() -> Autopilot.start(second(), both));
+        assertThat(request("GET /ready")).startsWith("200 ready\nsecond: waits for an answer from [n2]");
+
+        close(first);
+        assertThat(request("GET /ready")).startsWith("503 not a member of the group; waits for an answer");
     }
 
     @Test

@@ -9,12 +9,13 @@ import java.util.stream.Stream;
 final class AutopilotMutants {
     private static final String FOUNDING = "AutopilotFoundingTest#";
     private static final String STEERING = "AutopilotSteeringTest#";
+    private static final String LEAVING = "AutopilotLeavingTest#";
     private static final String REPAIR = "AutopilotRepairTest#";
 
     private AutopilotMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(ofFounding(), ofBackups(), ofBinding(), ofRemovals(), ofWaiting())
+        return Stream.of(ofFounding(), ofBackups(), ofBinding(), ofRemovals(), ofWaiting(), ofLeaving())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -228,15 +229,40 @@ final class AutopilotMutants {
                                 "adds-a-process-of-another-group",
                                 "A process with foreign data is not added.",
                                 "Conditions",
-                                "report.health().isLive() && !isForeign(report)",
-                                "report.health().isLive()")
+                                "report.health().isLive()) && !isForeign(peer)",
+                                "report.health().isLive())")
                         .foundBy(FOUNDING + "aProcessOfAnotherGroupJoinsAfterItsDataIsDeleted"),
+                mutant(
+                                "adds-a-process-of-an-earlier-group",
+                                "A group without an id adds no process that has one.",
+                                "Conditions",
+                                "|| isOfEarlierGroup(peer, report)",
+                                "")
+                        .foundBy(REPAIR + "aGroupWithoutAnIdDoesNotAddAProcessOfAnEarlierGroup"));
+    }
+
+    private static List<Mutant> ofLeaving() {
+        return List.of(
                 mutant(
                                 "stops-before-its-removal",
                                 "An unwanted member closes after its removal.",
-                                "Autopilot",
-                                "isLeaving && mayStop(now)",
-                                "isLeaving")
-                        .foundBy(STEERING + "unwantedMembersLeaveBeforeTheyStop"));
+                                "Departure",
+                                "!isRemoved(reports)",
+                                "false")
+                        .foundBy(STEERING + "unwantedMembersLeaveBeforeTheyStop"),
+                mutant(
+                                "keeps-members-that-stop",
+                                "Members that are about to stop are removed if the majority depends on it.",
+                                "Steering",
+                                "steps.addAll(removeHealthy(urgent()));",
+                                "")
+                        .foundBy(LEAVING + "shrinksWhileAWantedMemberIsDown"),
+                mutant(
+                                "shrinks-to-a-minority",
+                                "Healthy members leave early only if a majority of the wanted ones stays.",
+                                "Steering",
+                                "Math.max(wanted.members().size(),",
+                                "Math.max(0,")
+                        .foundBy(LEAVING + "doesNotShrinkToAMinorityOfTheWantedMembers"));
     }
 }

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.examples.Protocol;
 import io.consenso.runtime.Backup;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -399,6 +400,19 @@ class AutopilotFoundingTest extends PilotedTest {
         simulation.run(LONG);
         assertThat(advice(1)).contains("n4 does not answer (start it");
         boot(4);
+        awaitVoters(1, 2, 3);
+    }
+
+    @Test
+    void theAdviceLeadsOutOfAFoundingWithDifferentEngines() {
+        piloted(3, 1, 1, 2, 3);
+        Protocol other = protocol == Protocol.RAFT ? Protocol.PAXOS : Protocol.RAFT;
+        cluster.engine(peer -> peer.equals(n(3)) ? other.engine(Protocol.ELECTION_TIMEOUT) : engine());
+        boot(1, 2, 3);
+        simulation.run(LONG);
+        assertThat(advice(1)).contains("another engine or other settings", "delete its data");
+        cluster.engine(peer -> engine());
+        wipe(3);
         awaitVoters(1, 2, 3);
     }
 }

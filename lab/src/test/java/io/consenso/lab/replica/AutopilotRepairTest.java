@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Standing.Phase;
 import io.consenso.examples.Protocol;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which members the autopilot takes for lost, and that nothing keeps it from a repair that is possible. */
@@ -250,5 +252,75 @@ class AutopilotRepairTest extends PilotedTest {
         simulation.network().fault(n(1), n(2), link -> link.withDelay(Duration.ofSeconds(4), Duration.ofMillis(1)));
         boot(1, 2);
         runUntil(() -> replica(n(1)).standing().founders().isPresent());
+    }
+
+    @Test
+    void repairsAGroupThatSleeps() {
+        formed(3, 1, 2, 3);
+        simulation.run(LONG);
+        cluster.loseDisk(leader());
+        awaitVoters(1, 2, 3);
+        simulation.run(LONG);
+        PeerId gone = leader();
+        cluster.crash(gone);
+        int[] rest =
+                IntStream.of(1, 2, 3).filter(number -> !n(number).equals(gone)).toArray();
+        want(rest);
+        awaitVoters(rest);
+    }
+
+    @Test
+    void saysWhatToDoIfOnlyALostDiskAndAWitnessHadACommand() {
+        piloted(3, 1, 1, 2, 3);
+        cluster.witnesses(n(3));
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        cluster.crash(n(2));
+        run(5_000);
+        propose(n(1), "only on n1");
+        wipe(1);
+        boot(2);
+        assertUnchanged(n(2));
+        assertThat(advice(2)).contains("n1 has lost its data", "disks back", "consenso recover");
+    }
+
+    @Test
+    void aGroupWithoutAnIdDoesNotAddAProcessOfAnEarlierGroup() {
+        for (boolean hasNewerMembers : new boolean[] {false, true}) {
+            formed(5, 1, 2, 3);
+            proposeMany(leader(), hasNewerMembers ? 50 : 0, "old");
+            want(1, 2, 3, 4);
+            boot(4);
+            awaitVoters(1, 2, 3, 4);
+            cluster.peers().forEach(cluster::crash);
+
+            // The group gets its id only when all members have reported their version.
+            want(1, 2, 3);
+            simulation
+                    .network()
+                    .filter((from, to, group, frame) ->
+                            from.equals(n(3)) && phase(1) == Phase.MEMBER && phase(2) == Phase.MEMBER
+                                    ? Verdict.DROP
+                                    : Verdict.DELIVER);
+            wipe(1, 2, 3);
+            runUntil(() -> phase(1) == Phase.MEMBER && phase(2) == Phase.MEMBER);
+            cluster.crash(n(3));
+            simulation.network().unfilter();
+            proposeMany(leader(), hasNewerMembers ? 0 : 50, "new");
+            want(1, 2, 3, 5);
+            boot(5);
+            runUntil(() -> cluster.status(n(1)).membership().isVoter(n(5)));
+            run(1_000);
+            assertThat(replica(n(1)).identity().orElseThrow().groupId()).isZero();
+
+            want(1, 2, 3, 4, 5);
+            boot(4);
+            assertUnchanged(n(1));
+            assertThat(advice(1)).contains("n4 has the data of another group");
+            wipe(4);
+            boot(3);
+            awaitVoters(1, 2, 3, 4, 5);
+            assertAllAgree();
+        }
     }
 }

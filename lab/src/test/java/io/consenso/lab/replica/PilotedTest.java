@@ -57,7 +57,7 @@ abstract class PilotedTest extends ReplicaTest {
         }));
     }
 
-    private WantedMembers source(PeerId peer) {
+    WantedMembers source(PeerId peer) {
         return () -> {
             if (!lists.containsKey(peer)) {
                 throw new IOException("the source is down");
