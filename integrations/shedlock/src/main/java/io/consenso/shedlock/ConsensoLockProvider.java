@@ -1,0 +1,193 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.shedlock;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.GroupCalls;
+import io.consenso.shedlock.LockGroup.NoAnswer;
+import io.consenso.shedlock.LockReply.Outcome;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the locks of ShedLock from a group whose state machine is a {@link ShedLockMachine}. That class explains which
+ * clock counts.
+ *
+ * <p>Each call waits for the group for at most 10 seconds. Without an answer, it logs one warning: {@link #lock} and
+ * {@link SimpleLock#extend} return empty, and {@link SimpleLock#unlock} continues in the background. A lock whose
+ * extension has failed can still be unlocked.
+ *
+ * <p>Thread-safe. Do not call it from a callback of the replica or client. It needs no closing.
+ */
+public final class ConsensoLockProvider implements ExtensibleLockProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsensoLockProvider.class);
+
+    /** A reply within this time is never late. ShedLock's contract grants locks that are shorter than a round trip. */
+    private static final long PROMPT_MILLIS = 100;
+
+    private final LockGroup group;
+    private final Host host;
+
+    /** Creates a provider on a {@code Replica} or a remote {@code Client}, which the caller closes. */
+    public ConsensoLockProvider(GroupCalls group) {
+        this(group, Host.system(), CompletableFuture.delayedExecutor(1, SECONDS, Runnable::run));
+    }
+
+    ConsensoLockProvider(GroupCalls group, Host host, Executor afterPause) {
+        this.group = new LockGroup(Objects.requireNonNull(group, "group"), host, afterPause);
+        this.host = host;
+    }
+
+    /**
+     * Returns the lock, with at least three quarters of {@code lockAtMostFor} left if that is 400 ms or more. Returns
+     * empty if the lock is held or was held while the request was delayed, if the group does not answer, or if the thread
+     * is interrupted. The interrupt stays set.
+     *
+     * @throws IllegalArgumentException if the name is longer than 256 bytes in UTF-8
+     * @throws LockException if the replica or client has stopped, if the group has another state machine, or if it holds
+     *     too many locks
+     */
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        String name = configuration.getName();
+        if (Bytes.ofUtf8(name).length() > LockCommand.NAME_BYTES_MAX) {
+            throw new IllegalArgumentException("the name of a lock may have at most " + LockCommand.NAME_BYTES_MAX
+                    + " bytes in UTF-8: " + ForeignText.quoted(name));
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            return Optional.empty();
+        }
+        return new HeldLock(UUID.randomUUID(), configuration).acquire();
+    }
+
+    private long millisSince(long startNanos) {
+        return NANOSECONDS.toMillis(host.nanoTime() - startNanos);
+    }
+
+    /** One grant or extension. Unlike ShedLock's base class, it stays usable if an extension fails. */
+    private final class HeldLock implements SimpleLock {
+        private final UUID holder;
+        private final String name;
+        private final long atMostMillis;
+        private final long atLeastMillis;
+        private volatile boolean isUsed;
+
+        HeldLock(UUID holder, LockConfiguration configuration) {
+            this.holder = holder;
+            name = configuration.getName();
+            atMostMillis = MILLISECONDS.convert(configuration.getLockAtMostFor());
+            atLeastMillis = Math.max(0, MILLISECONDS.convert(configuration.getLockAtLeastFor()));
+        }
+
+        Optional<SimpleLock> acquire() {
+            long startNanos = host.nanoTime();
+            long askedAtMillis = host.wallMillis();
+            boolean wasGranted = false;
+            try {
+                while (true) {
+                    long sentNanos = host.nanoTime();
+                    LockReply reply =
+                            group.call(LockCommand.lock(name, holder, atMostMillis, askedAtMillis), startNanos);
+                    if (reply.outcome() == Outcome.DONE) {
+                        if (isFresh(sentNanos)) {
+                            return Optional.of(this);
+                        }
+                        wasGranted = true;
+                    } else if (!wasGranted && wasFreeAt(startNanos, reply)) {
+                        askedAtMillis = reply.untilMillis();
+                    } else {
+                        return Optional.empty();
+                    }
+                }
+            } catch (NoAnswer e) {
+                LOG.warn("Skipping {}, because its lock was not acquired: {}", quotedName(), e.getMessage());
+                if (wasGranted || e.mayBeApplied()) {
+                    group.unlockInBackground(LockCommand.unlock(name, holder, 0), atMostMillis);
+                }
+                return Optional.empty();
+            }
+        }
+
+        /** The time of a lock may have begun when its command was sent. If much of it is gone, the caller asks again. */
+        private boolean isFresh(long sentNanos) {
+            return millisSince(sentNanos) <= Math.max(PROMPT_MILLIS, atMostMillis / 4);
+        }
+
+        /** A request also seems late if the clock of this process is behind. Then the lock was free for the whole call. */
+        private boolean wasFreeAt(long startNanos, LockReply reply) {
+            long freeMillis = reply.nowMillis() - reply.untilMillis();
+            return reply.outcome() == Outcome.LATE && millisSince(startNanos) <= freeMillis + PROMPT_MILLIS;
+        }
+
+        @Override
+        public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {
+            requireUnused();
+            HeldLock extended =
+                    new HeldLock(holder, new LockConfiguration(Instant.EPOCH, name, lockAtMostFor, lockAtLeastFor));
+            isUsed = extended.renew();
+            return isUsed ? Optional.of(extended) : Optional.empty();
+        }
+
+        private boolean renew() {
+            long startNanos = host.nanoTime();
+            try {
+                while (true) {
+                    long sentNanos = host.nanoTime();
+                    LockReply reply = group.call(LockCommand.extend(name, holder, atMostMillis), startNanos);
+                    if (reply.outcome() != Outcome.DONE || isFresh(sentNanos)) {
+                        return reply.outcome() == Outcome.DONE;
+                    }
+                }
+            } catch (NoAnswer | LockException e) {
+                // The executor of a KeepAliveLockProvider would hide an exception.
+                LOG.warn("The lock {} was not extended: {}", quotedName(), e.getMessage());
+                return false;
+            }
+        }
+
+        /** Does not throw for a failure, which would replace the result of the job. */
+        @Override
+        public void unlock() {
+            requireUnused();
+            isUsed = true;
+            LockCommand unlock = LockCommand.unlock(name, holder, atLeastMillis);
+            try {
+                if (group.call(unlock, host.nanoTime()).outcome() == Outcome.ENDED) {
+                    LOG.warn("The lock {} ended before its job; lockAtMostFor is {} ms", quotedName(), atMostMillis);
+                }
+            } catch (NoAnswer e) {
+                LOG.warn("The lock {} is not released yet: {}", quotedName(), e.getMessage());
+                group.unlockInBackground(unlock, atMostMillis);
+            } catch (LockException e) {
+                LOG.warn("The lock {} stays until lockAtMostFor has passed: {}", quotedName(), e.getMessage());
+            }
+        }
+
+        private void requireUnused() {
+            if (isUsed) {
+                throw new IllegalStateException("the lock " + quotedName() + " was already unlocked or extended");
+            }
+        }
+
+        private String quotedName() {
+            return ForeignText.quoted(name);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.shedlock;
+
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
+import io.consenso.GroupCalls;
+import io.consenso.shedlock.LockReply.Outcome;
+import io.consenso.spi.Host;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.support.LockException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends commands to the group of a {@link ShedLockMachine} and waits for the replies. Thread-safe. */
+final class LockGroup {
+    static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    static final int REPEATED_UNLOCKS_MAX = 1_000;
+    private static final long REPEAT_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
+
+    private final GroupCalls group;
+    private final Host host;
+    private final Executor afterPause;
+    private final Semaphore repeatedUnlocks = new Semaphore(REPEATED_UNLOCKS_MAX);
+
+    /** The group has not answered, but may answer a later command. */
+    static final class NoAnswer extends Exception {
+        private static final long serialVersionUID = 1;
+        private final boolean mayBeApplied;
+
+        NoAnswer(String reason, boolean mayBeApplied) {
+            super(reason, null, false, false);
+            this.mayBeApplied = mayBeApplied;
+        }
+
+        boolean mayBeApplied() {
+            return mayBeApplied;
+        }
+    }
+
+    LockGroup(GroupCalls group, Host host, Executor afterPause) {
+        this.group = group;
+        this.host = host;
+        this.afterPause = afterPause;
+    }
+
+    /**
+     * Returns the reply if it arrives within {@link #WAIT_NANOS_MAX} of the start. An interrupt ends only the wait for a
+     * new lock, because a job that leaves its thread interrupted must still unlock.
+     *
+     * @throws LockException if repeating the command does not help
+     */
+    LockReply call(LockCommand command, long startNanos) throws NoAnswer {
+        long leftNanos = WAIT_NANOS_MAX - (host.nanoTime() - startNanos);
+        if (leftNanos <= 0) {
+            throw new NoAnswer("the replies of the group took too long for lockAtMostFor", true);
+        }
+        CompletableFuture<Bytes> reply = group.propose(command.encode());
+        if (command.verb() == LockCommand.Verb.LOCK) {
+            host.await(reply, leftNanos);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new NoAnswer("the thread was interrupted", true);
+            }
+        } else {
+            host.awaitUninterruptibly(reply, leftNanos);
+        }
+        if (!reply.isDone()) {
+            throw new NoAnswer("the group did not answer within 10 s", true);
+        }
+        return decode(command, result(command, reply));
+    }
+
+    private static Bytes result(LockCommand command, CompletableFuture<Bytes> reply) throws NoAnswer {
+        try {
+            return reply.join();
+        } catch (CompletionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (cause instanceof ConsensusException known && isTemporary(known)) {
+                throw new NoAnswer(ForeignText.reason(known), known.mayBeApplied());
+            }
+            throw new LockException(failed(command, ForeignText.reason(cause)), cause);
+        }
+    }
+
+    private static LockReply decode(LockCommand command, Bytes bytes) {
+        LockReply reply = LockReply.decode(bytes).orElse(null);
+        if (reply == null || reply.outcome() == Outcome.MALFORMED) {
+            throw new LockException(failed(command, "the state machine of the group is not a ShedLockMachine"));
+        }
+        if (reply.outcome() == Outcome.FULL) {
+            throw new LockException(failed(command, "the group already holds " + ShedLockMachine.LOCKS_MAX + " locks"));
+        }
+        return reply;
+    }
+
+    private static String failed(LockCommand command, String reason) {
+        return "the request for the lock " + ForeignText.quoted(command.name()) + " failed: " + reason;
+    }
+
+    private static boolean isTemporary(@Nullable Throwable failure) {
+        return failure instanceof ConsensusException.NotLeader
+                || failure instanceof ConsensusException.OutcomeUnknown
+                || failure instanceof ConsensusException.Overloaded
+                || failure instanceof ConsensusException.NoSpace;
+    }
+
+    /**
+     * Sends an unlock without waiting, and repeats it until the group answers or the lock has ended anyway. The commands
+     * of a replica or client are applied in order or never, so it also undoes a request whose outcome is unknown.
+     */
+    void unlockInBackground(LockCommand unlock, long lockMillis) {
+        if (repeatedUnlocks.tryAcquire()) {
+            repeat(unlock, host.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(lockMillis, REPEAT_MILLIS_MAX)));
+        } else {
+            var unused = group.propose(unlock.encode());
+        }
+    }
+
+    private void repeat(LockCommand unlock, long endNanos) {
+        var unused = group.propose(unlock.encode()).whenComplete((reply, failure) -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (isTemporary(cause) && endNanos - host.nanoTime() > 0) {
+                afterPause.execute(() -> repeat(unlock, endNanos));
+            } else {
+                repeatedUnlocks.release();
+            }
+        });
+    }
+}
