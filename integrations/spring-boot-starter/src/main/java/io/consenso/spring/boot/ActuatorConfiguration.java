@@ -1,0 +1,66 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.micrometer.NodeMetrics;
+import io.consenso.micrometer.ReplicaMetrics;
+import io.consenso.runtime.Node;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Adds the health component {@code consenso} and the metrics, if the application has Actuator or Micrometer. */
+@Configuration(proxyBeanMethods = false)
+final class ActuatorConfiguration {
+    private static final String HEALTH_ENABLED = "management.health.consenso.enabled";
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @ConditionalOnProperty(name = HEALTH_ENABLED, matchIfMissing = true)
+    static final class Boot3 {
+        @Bean
+        @ConditionalOnMissingBean(name = "consensoHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator consensoHealthIndicator(Groups groups) {
+            return () -> {
+                HealthReport report = groups.report();
+                return org.springframework.boot.actuate.health.Health.status(report.status())
+                        .withDetails(report.details())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    @ConditionalOnProperty(name = HEALTH_ENABLED, matchIfMissing = true)
+    static final class Boot4 {
+        @Bean
+        @ConditionalOnMissingBean(name = "consensoHealthIndicator")
+        org.springframework.boot.health.contributor.HealthIndicator consensoHealthIndicator(Groups groups) {
+            return () -> {
+                HealthReport report = groups.report();
+                return org.springframework.boot.health.contributor.Health.status(report.status())
+                        .withDetails(report.details())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+    static final class Metrics {
+        /** Boot binds the meters when all beans exist, so the node has all its groups. A remote client has no node. */
+        @Bean
+        MeterBinder consensoMetrics(ObjectProvider<Node> nodes) {
+            return registry -> nodes.ifAvailable(node -> {
+                new NodeMetrics(node).bindTo(registry);
+                node.groups()
+                        .forEach((group, replica) -> new ReplicaMetrics(replica, group, node.self()).bindTo(registry));
+            });
+        }
+    }
+}

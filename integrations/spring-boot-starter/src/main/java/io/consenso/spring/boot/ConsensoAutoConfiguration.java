@@ -1,0 +1,76 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.coordination.service.CoordinationOptions;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/**
+ * Runs each {@link ReplicatedState} bean as a group; see {@link ReplicatedGroup}. Another auto-configuration adds a group
+ * with {@code @Bean(defaultCandidate = false)}, so that only a qualifier selects its handles.
+ */
+@AutoConfiguration(
+        beforeName = "org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration")
+@EnableConfigurationProperties(ConsensoProperties.class)
+@Import({CoordinationConfiguration.class, ActuatorConfiguration.class})
+public final class ConsensoAutoConfiguration {
+    ConsensoAutoConfiguration() {}
+
+    @Bean
+    static GroupBeans consensoGroupBeans(ConfigurableApplicationContext context) {
+        PropertyNames.check(context.getEnvironment());
+        return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), context.getEnvironment());
+    }
+
+    @Bean(GroupBeans.GROUPS)
+    Groups consensoGroups(
+            ConsensoProperties properties,
+            Environment environment,
+            GroupBeans beans,
+            ObjectProvider<InMemoryCluster> test,
+            ObjectProvider<ReplicaCustomizer> replicas,
+            ObjectProvider<NettyOptionsCustomizer> transports,
+            ObjectProvider<RocksOptionsCustomizer> storage) {
+        beans.mode().requireAllowed(environment, properties.local());
+        // The Coordination bean is lazy, so it would report this too late.
+        StartFailure.checking(
+                "consenso.coordination.lease",
+                () -> new CoordinationOptions(
+                        PeerId.of("any"), properties.coordination().lease()));
+        ReplicaSettings settings = new ReplicaSettings(properties, beans, replicas);
+        NetworkSettings network = new NetworkSettings(properties.cluster(), environment, transports);
+        return switch (beans.mode()) {
+            case MEMBER -> new MemberGroups(settings, network, storage);
+            case CLIENT -> new RemoteGroups(properties, network);
+            case LOCAL -> MemoryGroups.local(settings);
+            case TEST -> test.getObject().open(settings);
+        };
+    }
+
+    @Bean
+    SmartInitializingSingleton consensoStarted(Groups groups, GroupBeans beans) {
+        return () -> {
+            beans.closeAfterExecutors();
+            groups.started();
+        };
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    ApplicationAvailabilityBean applicationAvailability(Groups groups, ConsensoProperties properties) {
+        return new ReplicaAvailability(groups, properties.affectsReadiness());
+    }
+}

@@ -1,0 +1,167 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.autopilot.AutopilotOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties under {@code consenso}. The texts of the components become the metadata for the IDE, so they have no
+ * markup. {@link PropertyNames} accepts no other keys.
+ *
+ * @param id Name of this process among the members. It must stay the same for its data directory.
+ * @param members All members as id=host:port, in a list or with commas between them. The same on every member, and at every start.
+ * @param data Directory of this member, on a disk that survives a restart.
+ * @param cluster Name of the cluster. Processes and directories of different clusters refuse each other.
+ * @param listen Address to listen on, as host:port. By default, the address at which the others reach this member.
+ * @param witnesses Ids of the members that vote but store no commands. Their own calls fail.
+ * @param engine Consensus protocol. It cannot change after the first start.
+ * @param electionTimeout How long a member waits for a silent leader before it starts an election.
+ * @param requestTimeout Deadline of commands and queries.
+ * @param sessionTtl How long the group keeps the session of a process that sends no commands.
+ * @param shutdownTimeout How long the application waits for its replicas when it stops, in addition to the leave timeout of the autopilot.
+ * @param servesClients Whether remote clients and the consenso command may use the groups. Without TLS, every program that can connect may.
+ * @param affectsReadiness Whether the application refuses traffic while a replica is not ready.
+ * @param replaceLostStorage Whether this member may return with an empty directory after its data was lost. For one member at a time.
+ * @param retiredGroups Groups in the data directory that the application has given up. Their data stays.
+ * @param local Whether one replica in memory may run if neither members nor a client are configured. By default it may, except on a cloud platform and with the profile prod or production.
+ */
+@ConfigurationProperties("consenso")
+record ConsensoProperties(
+        @Nullable String id,
+        @DefaultValue List<String> members,
+        @Nullable String data,
+        @DefaultValue("default") String cluster,
+        @Nullable String listen,
+        @DefaultValue List<String> witnesses,
+        @DefaultValue("raft") Engine engine,
+        @DefaultValue("1s") Duration electionTimeout,
+        @DefaultValue("10s") Duration requestTimeout,
+        @DefaultValue("1h") Duration sessionTtl,
+        @DefaultValue("10s") Duration shutdownTimeout,
+        @DefaultValue("false") boolean servesClients,
+        @DefaultValue("true") boolean affectsReadiness,
+        @DefaultValue("false") boolean replaceLostStorage,
+        @DefaultValue List<String> retiredGroups,
+        @Nullable Boolean local,
+        @DefaultValue Autopilot autopilot,
+        @DefaultValue Client client,
+        @DefaultValue Node node,
+        @DefaultValue Replica replica,
+        @DefaultValue Coordination coordination,
+        @DefaultValue Leader leader,
+        @DefaultValue Tls tls) {
+
+    enum Engine {
+        RAFT,
+        PAXOS
+    }
+
+    /**
+     * Lets the groups found, change and repair themselves.
+     *
+     * @param members The wanted members, in place of consenso.members: a list of id=host:port, file:PATH, dns:NAME or statefulset:NAME.
+     * @param address Address at which the others reach this member, as host:port. By default, its entry in a list.
+     * @param founding Whether empty members may begin a new, empty group.
+     * @param newGroups Groups that may begin empty although founding is false, because this version of the application adds them.
+     * @param interval How often the autopilot reads the wanted members and asks them for their state.
+     * @param leaveTimeout How long a member that is not wanted any more waits for its removal when it stops. By default 40 intervals, and at least 20 s.
+     */
+    record Autopilot(
+            @DefaultValue List<String> members,
+            @Nullable String address,
+            @DefaultValue("true") boolean founding,
+            @DefaultValue List<String> newGroups,
+            @DefaultValue("500ms") Duration interval,
+            @Nullable Duration leaveTimeout) {
+        AutopilotOptions options() {
+            AutopilotOptions options =
+                    AutopilotOptions.defaults().withInterval(interval).withMayFound(founding);
+            long millis = Math.max(
+                    options.leaveTimeout().toMillis(), Math.min(40 * interval.toMillis(), TimeUnit.DAYS.toMillis(1)));
+            return options.withLeaveTimeout(Objects.requireNonNullElse(leaveTimeout, Duration.ofMillis(millis)));
+        }
+    }
+
+    /**
+     * A process that is no member.
+     *
+     * @param addresses Addresses of some members, as host:port. Makes this process a remote client, which ignores the properties of members.
+     * @param pendingMax How many requests for one group may wait for an answer.
+     * @param pendingBytesMax Maximum size of these requests together.
+     */
+    record Client(
+            @DefaultValue List<String> addresses,
+            @DefaultValue("4096") int pendingMax,
+            @DefaultValue("16MB") DataSize pendingBytesMax) {}
+
+    /**
+     * The limits that all groups share.
+     *
+     * @param memoryBytesMax Memory for the queues of all groups and connections. By default, a third of the heap.
+     * @param connectionsMax How many connections may be open. By default, derived from the limit of open files.
+     */
+    record Node(@Nullable DataSize memoryBytesMax, @Nullable Integer connectionsMax) {}
+
+    /**
+     * The options of each replica.
+     *
+     * @param commandBytesMax Maximum length of a command.
+     * @param pendingMax How many commands may wait for an answer.
+     * @param pendingBytesMax Maximum size of these commands together.
+     * @param snapshotEntries Number of log entries after which a replica takes a snapshot.
+     * @param snapshotBytes Size of the log after which a replica takes a snapshot.
+     * @param snapshotInterval Time after which a replica takes a snapshot, if it has applied anything.
+     * @param compressSnapshots Whether snapshots are compressed. The same on all members.
+     * @param preferredLeaders Ids of the members that should lead, the best one first.
+     * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
+     */
+    record Replica(
+            @DefaultValue("4MB") DataSize commandBytesMax,
+            @DefaultValue("65536") int pendingMax,
+            @DefaultValue("64MB") DataSize pendingBytesMax,
+            @DefaultValue("100000") long snapshotEntries,
+            @DefaultValue("128MB") DataSize snapshotBytes,
+            @DefaultValue("1h") Duration snapshotInterval,
+            @DefaultValue("false") boolean compressSnapshots,
+            @DefaultValue List<String> preferredLeaders,
+            @Nullable Integer libraryVersion) {}
+
+    /**
+     * Locks, leader latches, counters and maps.
+     *
+     * @param enabled Whether to add the group 'coordination' and the Coordination bean.
+     * @param lease How long the group must not hear from this process before it loses its locks.
+     */
+    record Coordination(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("10s") Duration lease) {}
+
+    /**
+     * Leader election for Spring Integration.
+     *
+     * @param roles Roles for which this process is a candidate, with the leader events of Spring Integration.
+     */
+    record Leader(@DefaultValue List<String> roles) {}
+
+    /**
+     * TLS. Its auto-configuration reads these from the environment.
+     *
+     * @param bundle Name of the SSL bundle that encrypts and authenticates all connections.
+     * @param anonymousClients Whether members accept remote clients that have no certificate.
+     */
+    public record Tls(
+            @Nullable String bundle, @DefaultValue("false") boolean anonymousClients) {
+        /** Lets Boot convert the variable CONSENSO_TLS of the consenso command, which would otherwise fail the binding. */
+        public static Tls of(String ignored) {
+            return new Tls(null, false);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.ForeignText;
+import io.consenso.GroupCalls;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.Schema;
+import io.consenso.TypedGroup;
+import io.consenso.TypedStateMachine;
+import io.consenso.client.Client;
+import io.consenso.coordination.service.Coordination;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.TaskScheduler;
+
+/** Finds the groups among the bean definitions, and defines their handles and the {@link Node}. */
+final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
+    /** The bean that owns all replicas or clients. */
+    static final String GROUPS = "consensoGroups";
+
+    private static final int NAME_LENGTH_MAX = 128;
+
+    private final DefaultListableBeanFactory beans;
+    private final Mode mode;
+    private final Map<String, String> machines = new TreeMap<>();
+    private final Map<String, String> schemas = new TreeMap<>();
+
+    GroupBeans(DefaultListableBeanFactory beans, Environment environment) {
+        this.beans = beans;
+        mode = Mode.of(environment, beans);
+    }
+
+    Mode mode() {
+        return mode;
+    }
+
+    /** Returns the groups that have a state machine. */
+    Set<String> names() {
+        return machines.keySet();
+    }
+
+    /** Returns false for a group that an auto-configuration adds. Only a qualifier selects its handles. */
+    boolean isOfApplication(String group) {
+        String bean = machines.containsKey(group) ? machineBean(group) : Objects.requireNonNull(schemas.get(group));
+        return definition(bean).map(RootBeanDefinition::isDefaultCandidate).orElse(true);
+    }
+
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+        for (String bean : beans.getBeanNamesForType(ReplicatedState.class, true, false)) {
+            add(machines, declaredName(bean).orElse(bean), bean);
+        }
+        for (String bean : beans.getBeanNamesForType(Schema.class, true, false)) {
+            declaredName(bean).ifPresent(group -> add(schemas, group, bean));
+        }
+        Stream.concat(machines.keySet().stream(), schemas.keySet().stream())
+                .distinct()
+                .forEach(this::defineHandles);
+        if (mode != Mode.CLIENT) {
+            beans.registerBeanDefinition(
+                    "consensoNode",
+                    owned(
+                            ResolvableType.forClass(Node.class),
+                            () -> groupsFor("consensoNode").node()));
+        }
+    }
+
+    private Optional<RootBeanDefinition> definition(String bean) {
+        return beans.containsBeanDefinition(bean)
+                ? Optional.of((RootBeanDefinition) beans.getMergedBeanDefinition(bean))
+                : Optional.empty();
+    }
+
+    private Optional<String> declaredName(String bean) {
+        return definition(bean)
+                .map(RootBeanDefinition::getResolvedFactoryMethod)
+                .map(method -> AnnotatedElementUtils.findMergedAnnotation(method, ReplicatedGroup.class))
+                .or(() -> Optional.ofNullable(beans.findAnnotationOnBean(bean, ReplicatedGroup.class, false)))
+                .map(ReplicatedGroup::value);
+    }
+
+    private void add(Map<String, String> found, String group, String bean) {
+        String other = found.put(group, bean);
+        if (other != null) {
+            throw new StartFailure(
+                    "The beans '" + other + "' and '" + bean + "' both belong to the group '" + group + "'.",
+                    "Give one of them another name with @ReplicatedGroup.");
+        } else if (group.isBlank() || group.length() > NAME_LENGTH_MAX) {
+            throw new StartFailure(
+                    "The group of the bean '" + bean + "' has the name " + ForeignText.quoted(group) + ".",
+                    "Give it a name of 1 to " + NAME_LENGTH_MAX + " characters with @ReplicatedGroup.");
+        } else if (!definition(bean).map(RootBeanDefinition::isSingleton).orElse(true)) {
+            throw new StartFailure(
+                    "The bean '" + bean + "' belongs to a group, but is no singleton.", "Remove its scope.");
+        }
+    }
+
+    private void defineHandles(String group) {
+        if (mode != Mode.CLIENT && !machines.containsKey(group)) {
+            throw new StartFailure(
+                    "The group '" + group
+                            + "' has a Schema, but no state machine, and this process is not a remote client.",
+                    "Set consenso.client.addresses, or add a state machine with @ReplicatedGroup(\"" + group + "\").");
+        }
+        String calls = "consenso." + group + ".calls";
+        RootBeanDefinition definition = owned(
+                ResolvableType.forClass(mode == Mode.CLIENT ? Client.class : Replica.class),
+                () -> groupsFor(calls).start(group));
+        // The members of a remote client need not have the groups of the starter, as long as nothing uses them.
+        definition.setLazyInit(mode == Mode.CLIENT && !isOfApplication(group));
+        register(calls, group, definition);
+        typeArguments(group).ifPresent(types -> defineTyped(group, calls, types));
+        if (mode == Mode.TEST) {
+            definition(machineBean(group)).ifPresent(machine -> defineCopies(group, machine));
+        }
+    }
+
+    private Optional<ResolvableType[]> typeArguments(String group) {
+        boolean hasSchema = schemas.containsKey(group);
+        String bean = hasSchema ? Objects.requireNonNull(schemas.get(group)) : machineBean(group);
+        Class<?> generic = hasSchema ? Schema.class : TypedStateMachine.class;
+        return Stream.concat(
+                        definition(bean).map(RootBeanDefinition::getResolvableType).stream(),
+                        Stream.of(ResolvableType.forClass(beans.getType(bean, false))))
+                .map(type -> type.as(generic))
+                .filter(ResolvableType::hasGenerics)
+                .map(ResolvableType::getGenerics)
+                .findFirst();
+    }
+
+    private void defineTyped(String group, String calls, ResolvableType[] types) {
+        String typed = "consenso." + group + ".typed";
+        beans.registerDependentBean(calls, typed);
+        register(
+                typed,
+                group,
+                owned(
+                        ResolvableType.forClassWithGenerics(TypedGroup.class, types),
+                        () -> LateHandle.typed(() -> beans.getBean(calls, GroupCalls.class), () -> schema(group))));
+    }
+
+    private void register(String bean, String group, RootBeanDefinition definition) {
+        definition.addQualifier(new AutowireCandidateQualifier(Qualifier.class, group));
+        definition.setDefaultCandidate(isOfApplication(group));
+        beans.registerBeanDefinition(bean, definition);
+    }
+
+    /** Returns an eager definition of an object that {@link Groups} closes. */
+    private static RootBeanDefinition owned(ResolvableType type, Supplier<?> supplier) {
+        RootBeanDefinition definition = new RootBeanDefinition(type.toClass());
+        definition.setTargetType(type);
+        definition.setInstanceSupplier(supplier);
+        definition.setDestroyMethodName("");
+        definition.setLazyInit(false);
+        return definition;
+    }
+
+    private Groups groupsFor(String bean) {
+        beans.registerDependentBean(GROUPS, bean);
+        return beans.getBean(GROUPS, Groups.class);
+    }
+
+    private void defineCopies(String group, RootBeanDefinition machine) {
+        for (PeerId member : beans.getBean(InMemoryCluster.class).others()) {
+            RootBeanDefinition copy = machine.cloneBeanDefinition();
+            copy.setAutowireCandidate(false);
+            copy.setPrimary(false);
+            beans.registerBeanDefinition(copyBean(group, member), copy);
+        }
+    }
+
+    private static String copyBean(String group, PeerId member) {
+        return "consenso." + group + ".machine." + member;
+    }
+
+    private String machineBean(String group) {
+        return Objects.requireNonNull(machines.get(group));
+    }
+
+    private Schema<?, ?, ?, ?> schema(String group) {
+        String bean = schemas.get(group);
+        return bean != null
+                ? beans.getBean(bean, Schema.class)
+                : ((TypedStateMachine<?, ?, ?, ?>) machine(group)).schema();
+    }
+
+    /** Returns the state machine of a group. */
+    ReplicatedState machine(String group) {
+        return instance(machineBean(group));
+    }
+
+    /** Returns the state machine of another member in a test. */
+    @SuppressWarnings("ReferenceEquality") // two replicas must not share one object
+    ReplicatedState copy(String group, PeerId member) {
+        String bean = copyBean(group, member);
+        if (!beans.containsBean(bean) || instance(bean) == machine(group)) {
+            throw new StartFailure(
+                    "Each member needs its own state machine, but the bean '" + machineBean(group)
+                            + "' is always the same object.",
+                    "Create the state machine in its @Bean method, or use @InMemoryConsenso(members = 1).");
+        }
+        return instance(bean);
+    }
+
+    private ReplicatedState instance(String bean) {
+        if (beans.isCurrentlyInCreation(bean)) {
+            throw new StartFailure(
+                    "The state machine '" + bean
+                            + "' needs its own replica to be created, but the replica needs the state machine.",
+                    "Inject the TypedGroup, a @Lazy GroupCalls or an ObjectProvider, and use it only after the bean is created.");
+        }
+        Object machine = beans.getBean(bean);
+        beans.registerDependentBean(bean, GROUPS);
+        // A proxy has none of the fields, and its final methods do not reach the target.
+        for (Object target = machine; target != null; target = AopProxyUtils.getSingletonTarget(target)) {
+            machine = target;
+        }
+        return (ReplicatedState) machine;
+    }
+
+    /** Lets the groups close after the executors. One that awaits its tasks does so only when its bean is destroyed. */
+    void closeAfterExecutors() {
+        namesOf(GroupCalls.class, Coordination.class)
+                .forEach(handle -> namesOf(Executor.class, TaskScheduler.class)
+                        .forEach(executor -> beans.registerDependentBean(handle, executor)));
+    }
+
+    private Stream<String> namesOf(Class<?>... types) {
+        return Arrays.stream(types).flatMap(type -> Arrays.stream(beans.getBeanNamesForType(type, false, false)));
+    }
+}

@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.Health;
+import io.consenso.PeerId;
+import io.consenso.Status;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The health in a form for both versions of Actuator.
+ *
+ * @param status the code of one of Actuator's statuses
+ */
+record HealthReport(String status, Map<String, Object> details) {
+    /** Returns the health of a node. The exempt groups need not be ready. */
+    static Health probe(Node node, Predicate<Replica> isExempt) {
+        Optional<String> problem = Optional.empty();
+        for (Replica replica : node.groups().values()) {
+            Health health = replica.health();
+            Optional<String> named = health.problem().map(text -> replica.group() + ": " + text);
+            if (!health.isLive()) {
+                return new Health(false, named);
+            } else if (!isExempt.test(replica) && problem.isEmpty()) {
+                problem = named;
+            }
+        }
+        return new Health(true, problem);
+    }
+
+    static HealthReport of(String mode, Node node, Health health) {
+        Map<String, Object> groups = new TreeMap<>();
+        node.groups().forEach((name, replica) -> groups.put(name, details(replica)));
+        String status = !health.isLive() ? "DOWN" : health.isReady() ? "UP" : "OUT_OF_SERVICE";
+        return new HealthReport(
+                status, new TreeMap<>(Map.of("mode", mode, "id", node.self().value(), "groups", groups)));
+    }
+
+    private static Map<String, Object> details(Replica replica) {
+        Status status = replica.status();
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("role", status.role().name());
+        status.leader().ifPresent(leader -> details.put("leader", leader.value()));
+        details.put(
+                "voters",
+                status.membership().voters().stream().map(PeerId::value).toList());
+        details.put("appliedIndex", status.appliedIndex());
+        replica.toleratedFailures().ifPresent(count -> details.put("toleratedFailures", count));
+        replica.health().problem().ifPresent(problem -> details.put("problem", problem));
+        replica.advice().ifPresent(advice -> details.put("advice", advice));
+        return details;
+    }
+}

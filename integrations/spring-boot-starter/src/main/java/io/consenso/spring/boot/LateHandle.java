@@ -1,0 +1,83 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.GroupCalls;
+import io.consenso.ReadMode;
+import io.consenso.Schema;
+import io.consenso.TypedGroup;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds its group at the first call. So a state machine can inject its own {@link TypedGroup}, also through other beans. */
+final class LateHandle implements GroupCalls {
+    private final Supplier<GroupCalls> group;
+
+    private LateHandle(Supplier<GroupCalls> group) {
+        this.group = group;
+    }
+
+    @SuppressWarnings("unchecked") // the bean definition has the type arguments of the schema
+    static TypedGroup<?, ?, ?, ?> typed(Supplier<GroupCalls> group, Supplier<Schema<?, ?, ?, ?>> schema) {
+        Supplier<Schema<Object, Object, Object, Object>> late =
+                once(() -> (Schema<Object, Object, Object, Object>) schema.get());
+        return new LateHandle(once(group))
+                .typed(Schema.of(
+                                new LateCodec(() -> late.get().commands()),
+                                new LateCodec(() -> late.get().replies()))
+                        .withQueries(new LateCodec(() -> late.get().queries()))
+                        .withEvents(new LateCodec(() -> late.get().events())));
+    }
+
+    /** Takes no lock, because the supplier may wait for that of the bean factory. */
+    private static <T> Supplier<T> once(Supplier<T> supplier) {
+        AtomicReference<@Nullable T> kept = new AtomicReference<>();
+        return () -> {
+            T value = kept.get();
+            if (value == null) {
+                value = supplier.get();
+                kept.set(value);
+            }
+            return value;
+        };
+    }
+
+    @Override
+    public CompletableFuture<Bytes> propose(Bytes command) {
+        return group.get().propose(command);
+    }
+
+    @Override
+    public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+        return group.get().query(query, mode);
+    }
+
+    @Override
+    public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+        return group.get().events(from);
+    }
+
+    @Override
+    public CompletableFuture<EventPosition> feedEnd() {
+        return group.get().feedEnd();
+    }
+
+    private record LateCodec(Supplier<Codec<Object>> codec) implements Codec<Object> {
+        @Override
+        public Bytes encode(Object value) {
+            return codec.get().encode(value);
+        }
+
+        @Override
+        public Object decode(Bytes bytes) {
+            return codec.get().decode(bytes);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.Health;
+import io.consenso.PathText;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.Standing;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.engine.EngineFactory;
+import io.consenso.kubernetes.StatefulSetMembers;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.NodeOptions;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaListener;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.RocksOptions;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.UnusableStorageException;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+
+/** The replicas of a member, with its port and its data directory. */
+final class MemberGroups implements Groups {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberGroups.class);
+
+    private final ReplicaSettings settings;
+    private final Peers peers;
+    private final List<PeerId> witnesses;
+    private final EngineFactory<?> engine;
+    private final ReplicaOptions options;
+    private final AutopilotOptions steering;
+    private final Path data;
+    private final Node node;
+    private final List<Autopilot> autopilots = new CopyOnWriteArrayList<>();
+
+    /** The groups that were not formed when they started, and have not been ready since. */
+    private final Set<String> forming = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hadFormedGroup;
+
+    /** Checks all properties before it opens anything. */
+    MemberGroups(
+            ReplicaSettings settings,
+            NetworkSettings networkSettings,
+            ObjectProvider<RocksOptionsCustomizer> storageCustomizers) {
+        this.settings = settings;
+        ConsensoProperties properties = settings.properties();
+        peers = Peers.of(properties);
+        witnesses = members("consenso.witnesses", properties.witnesses());
+        engine = settings.engine(properties.electionTimeout());
+        options = settings.options().toBuilder()
+                .preferredLeaders(members(
+                        "consenso.replica.preferred-leaders",
+                        properties.replica().preferredLeaders()))
+                .build();
+        steering = StartFailure.checking("consenso.autopilot", properties.autopilot()::options);
+        data = StartFailure.checking(
+                "consenso.data",
+                () -> PathText.parse(Objects.requireNonNull(properties.data()).strip()));
+        RocksOptions.Builder storage = RocksOptions.builder().cluster(properties.cluster());
+        StartFailure.checking("consenso.cluster", storage::build);
+        storageCustomizers.orderedStream().forEach(customizer -> customizer.customize(storage));
+        NettyOptions.Builder network = peers.network();
+        PropertyText.text("consenso.listen", properties.listen())
+                .ifPresent(address -> StartFailure.checking("consenso.listen", () -> network.listen(address)));
+        node = open(storage.build(), networkSettings.apply(network), settings.node());
+        LOG.info(
+                "Consenso runs as the member {} at {}, with its data in {}",
+                node.self(),
+                node.transport().address(),
+                data.toAbsolutePath());
+    }
+
+    private List<PeerId> members(String property, List<String> ids) {
+        return peers.requireMembers(property, PropertyText.ids(property, ids));
+    }
+
+    /** Opens the storage first, because its message is the clearer one if the member already runs. */
+    private Node open(RocksOptions storageOptions, NettyOptions network, NodeOptions limits) {
+        Storage storage = openStorage(storageOptions);
+        try {
+            requireNoRenaming(((RocksStorage) storage).groups());
+            return Node.start(NettyTransport.bind(network), self -> storage, limits);
+        } catch (BindException e) {
+            throw closing(
+                    storage,
+                    new StartFailure(
+                            "Consenso " + e.getMessage() + ".",
+                            "Stop the process that uses the port, or correct the address of '" + peers.self()
+                                    + "'. If that is no address of this machine, set consenso.listen, for example to 0.0.0.0:"
+                                    + network.listen().getPort() + ".",
+                            e));
+        } catch (IOException e) {
+            throw closing(storage, NetworkSettings.failure(e));
+        } catch (RuntimeException e) {
+            throw closing(storage, e);
+        }
+    }
+
+    private Storage openStorage(RocksOptions storageOptions) {
+        try {
+            return RocksStorage.at(data, storageOptions).open(peers.self());
+        } catch (UnusableStorageException e) {
+            throw new StartFailure(
+                    "consenso.data (" + data + ") cannot be used: " + e.problem() + ".",
+                    e.kind().advice(),
+                    e);
+        } catch (IOException e) {
+            throw new StartFailure(
+                    "consenso.data (" + data + ") cannot be used: " + e + ".", "Check the path and its disk.", e);
+        }
+    }
+
+    private static RuntimeException closing(Storage storage, RuntimeException failure) {
+        try {
+            storage.close();
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    /** A group without a bean is no error by itself, because a rollback to an earlier version leaves one. */
+    private void requireNoRenaming(List<String> stored) {
+        GroupBeans beans = settings.beans();
+        List<String> unused = stored.stream()
+                .filter(group -> !beans.names().contains(group)
+                        && !settings.properties().retiredGroups().contains(group))
+                .toList();
+        List<String> added = beans.names().stream()
+                .filter(group -> beans.isOfApplication(group) && !stored.contains(group))
+                .toList();
+        if (!unused.isEmpty() && !added.isEmpty()) {
+            throw new StartFailure(
+                    data + " has the data of the groups " + unused + ", which have no state machine. The groups "
+                            + added + " would begin empty.",
+                    "If a bean was renamed, keep its data with @ReplicatedGroup(\"" + unused.get(0)
+                            + "\"). If the old groups are given up, set consenso.retired-groups="
+                            + String.join(",", unused) + ".");
+        } else if (!unused.isEmpty()) {
+            LOG.warn(
+                    "{} has the data of the groups {}, which have no state machine. If they are given up, list them in consenso.retired-groups",
+                    data,
+                    unused);
+        }
+    }
+
+    @Override
+    public Replica start(String group) {
+        ReplicatedState machine = settings.beans().machine(group);
+        try {
+            Replica replica =
+                    start(group, settings.customized(group, builder(group).stateMachine(machine), options));
+            if (replica.standing().phase() == Standing.Phase.MEMBER) {
+                hadFormedGroup = true;
+            } else if (replica.standing().phase() != Standing.Phase.OUTSIDE) {
+                forming.add(group);
+            }
+            return replica;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartFailure(
+                    "The group '" + group + "' cannot start: " + e.getMessage() + ".",
+                    "Correct the properties. consenso.engine, consenso.witnesses and the ids in consenso.members must stay as they were when "
+                            + data + " was created. To change the members, use consenso.autopilot.members.",
+                    e);
+        }
+    }
+
+    private Replica.Builder builder(String group) {
+        Replica.Builder replica = node.replica(group).engine(engine).listener(new LeaderLog(group));
+        if (peers.wanted().isPresent()) {
+            // The autopilot asks each other member whether it is a witness.
+            return replica.witnesses(
+                    witnesses.stream().filter(peers.self()::equals).toList());
+        }
+        return replica.voters(peers.addresses().keySet())
+                .witnesses(witnesses)
+                .replaceLostStorage(settings.properties().replaceLostStorage());
+    }
+
+    private Replica start(String group, Replica.Builder replica) throws IOException {
+        if (peers.wanted().isEmpty()) {
+            return replica.start();
+        }
+        boolean mayFound = steering.mayFound()
+                || settings.properties().autopilot().newGroups().contains(group);
+        Autopilot autopilot = Autopilot.start(replica, peers.wanted().get(), steering.withMayFound(mayFound));
+        autopilots.add(autopilot);
+        return autopilot.replica();
+    }
+
+    @Override
+    public Node node() {
+        return node;
+    }
+
+    /**
+     * A group that a new version of the application adds forms only when all members run that version. A rolling restart
+     * waits for each member to be ready, so it would never end if such a group counted.
+     */
+    @Override
+    public Health probe() {
+        return HealthReport.probe(node, replica -> hadFormedGroup && isNew(replica));
+    }
+
+    private boolean isNew(Replica replica) {
+        if (replica.health().isReady()) {
+            forming.remove(replica.group());
+        }
+        return peers.wanted().isPresent() ? replica.awaitsFounding() : forming.contains(replica.group());
+    }
+
+    @Override
+    public HealthReport report() {
+        return HealthReport.of("member", node, probe());
+    }
+
+    @Override
+    public void close() {
+        Duration leaving = autopilots.isEmpty() ? Duration.ZERO : steering.leaveTimeout();
+        Shutdown.close(
+                autopilots, this::closeNode, leaving.plus(settings.properties().shutdownTimeout()));
+    }
+
+    private void closeNode() throws IOException {
+        try {
+            node.close();
+        } finally {
+            peers.pods().ifPresent(StatefulSetMembers::close);
+        }
+    }
+
+    private record LeaderLog(String group) implements ReplicaListener {
+        @Override
+        public void onLeader(Optional<PeerId> leader, long epoch) {
+            leader.ifPresent(id -> LOG.info("{} leads the group '{}' in epoch {}", id, group, epoch));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.Addresses;
+import io.consenso.ForeignText;
+import io.consenso.PathText;
+import io.consenso.PeerId;
+import io.consenso.autopilot.WantedMembers;
+import io.consenso.kubernetes.StatefulSetMembers;
+import io.consenso.transport.netty.DnsMembers;
+import io.consenso.transport.netty.NettyOptions;
+import io.consenso.transport.netty.Resolver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Who this member is, and how it finds the others.
+ *
+ * @param addresses all members; with the autopilot, only this one
+ * @param wanted the source of the autopilot, if it is used
+ */
+record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<WantedMembers> wanted) {
+    private static final String MEMBERS = "consenso.members";
+    private static final String SOURCE = "consenso.autopilot.members";
+    private static final String ADDRESS = "consenso.autopilot.address";
+
+    static Peers of(ConsensoProperties properties) {
+        Optional<String> id = PropertyText.text("consenso.id", properties.id());
+        Optional<String> members = PropertyText.list(MEMBERS, properties.members());
+        Optional<String> source =
+                PropertyText.list(SOURCE, properties.autopilot().members());
+        requireComplete(id, members.or(() -> source), PropertyText.text("consenso.data", properties.data()));
+        PeerId self = StartFailure.checking("consenso.id", () -> PeerId.of(id.orElseThrow()));
+        Optional<InetSocketAddress> address = StartFailure.checking(
+                ADDRESS,
+                () -> PropertyText.text(ADDRESS, properties.autopilot().address())
+                        .map(Addresses::parse));
+        if (members.isEmpty()) {
+            return withAutopilot(self, source.orElseThrow(), address);
+        } else if (source.isPresent()
+                || address.isPresent()
+                || !properties.autopilot().founding()) {
+            throw new StartFailure(
+                    "Both " + MEMBERS + " and consenso.autopilot are set.",
+                    "Use " + MEMBERS + " for members that never change, or only " + SOURCE + ".");
+        } else if (!isList(members.get()) && members.get().matches("(file|dns|statefulset):.*")) {
+            throw new StartFailure(MEMBERS + " takes only a list of id=host:port.", "Set " + SOURCE + " instead.");
+        }
+        Peers peers = new Peers(
+                self, StartFailure.checking(MEMBERS, () -> Addresses.parsePeers(members.get())), Optional.empty());
+        peers.requireMembers("consenso.id", List.of(self));
+        return peers;
+    }
+
+    private static void requireComplete(Optional<String> id, Optional<String> members, Optional<String> data) {
+        List<String> missing = Stream.of(
+                        Map.entry("consenso.id", id), Map.entry(MEMBERS, members), Map.entry("consenso.data", data))
+                .filter(property -> property.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new StartFailure(
+                    "The configuration of Consenso is incomplete. Missing or blank: " + String.join(", ", missing)
+                            + ".",
+                    "A member needs consenso.id, consenso.data, and " + MEMBERS + " or " + SOURCE
+                            + ". A remote client needs consenso.client.addresses. For one replica in memory, set none of them.");
+        }
+    }
+
+    private static boolean isList(String source) {
+        return source.matches("[^:]*=.*");
+    }
+
+    private static Peers withAutopilot(PeerId self, String source, Optional<InetSocketAddress> address) {
+        InetSocketAddress own = address.or(() -> StartFailure.checking(
+                        SOURCE,
+                        () -> Optional.of(source)
+                                .filter(Peers::isList)
+                                .map(list -> Addresses.parsePeers(list).get(self))))
+                .orElseThrow(() -> new StartFailure(
+                        SOURCE + " is not a list that contains '" + self
+                                + "', so the address of this member is unknown.",
+                        "Correct consenso.id, or set " + ADDRESS
+                                + " to the host:port at which the others reach this member."));
+        try {
+            return new Peers(self, Map.of(self, own), Optional.of(wanted(source, own.getPort())));
+        } catch (IOException | IllegalArgumentException e) {
+            throw StartFailure.invalid(SOURCE, e);
+        }
+    }
+
+    private static WantedMembers wanted(String source, int port) throws IOException {
+        if (isList(source)) {
+            return WantedMembers.of(source);
+        }
+        String[] parts = source.split(":", 2);
+        String rest = parts.length == 2 ? parts[1].strip() : "";
+        return switch (parts[0]) {
+            case "file" -> WantedMembers.file(PathText.parse(rest));
+            case "dns" -> DnsMembers.of(rest);
+            case "statefulset" -> StatefulSetMembers.inPod(rest, port);
+            default ->
+                throw new IllegalArgumentException(
+                        "it must be a list of id=host:port, file:PATH, dns:NAME or statefulset:NAME, but is "
+                                + ForeignText.quoted(source));
+        };
+    }
+
+    /** Returns the ids. Throws if the members are fixed, and one is not among them. */
+    List<PeerId> requireMembers(String property, List<PeerId> ids) {
+        for (PeerId id : ids) {
+            if (wanted.isEmpty() && !addresses.containsKey(id)) {
+                throw new StartFailure(
+                        property + " names '" + id + "', which is not among " + MEMBERS + " " + addresses.keySet()
+                                + ".",
+                        "Correct " + property + " or " + MEMBERS + ".");
+            }
+        }
+        return ids;
+    }
+
+    NettyOptions.Builder network() {
+        NettyOptions.Builder network = NettyOptions.builder(self, addresses);
+        // DNS may give the former address of a pod for 30 s.
+        pods().ifPresent(pods -> network.resolver(address -> {
+            Optional<InetSocketAddress> pod = pods.locate(address);
+            return pod.isPresent() ? List.of(pod.get()) : Resolver.SYSTEM.resolve(address);
+        }));
+        return network;
+    }
+
+    Optional<StatefulSetMembers> pods() {
+        return wanted.filter(StatefulSetMembers.class::isInstance).map(StatefulSetMembers.class::cast);
+    }
+}

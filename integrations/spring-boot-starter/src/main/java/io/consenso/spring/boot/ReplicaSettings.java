@@ -1,0 +1,62 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.engine.EngineFactory;
+import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
+import io.consenso.raft.Raft;
+import io.consenso.raft.RaftOptions;
+import io.consenso.runtime.NodeOptions;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import java.time.Duration;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.unit.DataSize;
+
+/** Applies the properties and the customizers to nodes and replicas, whether they run on a disk or in memory. */
+record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectProvider<ReplicaCustomizer> customizers) {
+    NodeOptions node() {
+        NodeOptions.Builder options = NodeOptions.builder();
+        Optional.ofNullable(properties.node().memoryBytesMax())
+                .map(DataSize::toBytes)
+                .ifPresent(options::memoryBytesMax);
+        Optional.ofNullable(properties.node().connectionsMax()).ifPresent(options::connectionsMax);
+        return StartFailure.checking("consenso.node", options::build);
+    }
+
+    EngineFactory<?> engine(Duration electionTimeout) {
+        return StartFailure.checking("consenso.election-timeout", () -> switch (properties.engine()) {
+            case RAFT ->
+                Raft.engine(
+                        RaftOptions.builder().electionTimeout(electionTimeout).build());
+            case PAXOS ->
+                Paxos.engine(
+                        PaxosOptions.builder().electionTimeout(electionTimeout).build());
+        });
+    }
+
+    ReplicaOptions options() {
+        ConsensoProperties.Replica replica = properties.replica();
+        ReplicaOptions.Builder options = ReplicaOptions.builder()
+                .requestTimeout(properties.requestTimeout())
+                .sessionTtl(properties.sessionTtl())
+                .servesClients(properties.servesClients())
+                .commandBytesMax((int) Math.max(
+                        0, Math.min(Integer.MAX_VALUE, replica.commandBytesMax().toBytes())))
+                .pendingMax(replica.pendingMax(), replica.pendingBytesMax().toBytes())
+                .snapshotEvery(
+                        replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
+                .compressSnapshots(replica.compressSnapshots());
+        Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
+        return StartFailure.checking("An option under consenso", options::build);
+    }
+
+    /** Applies the customizers to a replica that has all other settings. */
+    Replica.Builder customized(String group, Replica.Builder replica, ReplicaOptions options) {
+        ReplicaOptions.Builder changed = options.toBuilder();
+        customizers.orderedStream().forEach(customizer -> customizer.customize(group, replica, changed));
+        return replica.options(changed.build());
+    }
+}

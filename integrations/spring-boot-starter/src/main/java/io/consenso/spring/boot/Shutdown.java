@@ -1,0 +1,43 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.boot;
+
+import io.consenso.spi.Host;
+import io.consenso.spi.Surroundings;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Closes several parts at the same time, within a bound. */
+final class Shutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+
+    private Shutdown() {}
+
+    /** Closes the parts, and then what they share. After the timeout, that continues in the background. */
+    static void close(List<? extends AutoCloseable> parts, AutoCloseable shared, Duration timeout) {
+        CompletableFuture<?> closed = CompletableFuture.allOf(
+                        parts.stream().map(Shutdown::closeApart).toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> closeApart(shared));
+        Host.system().awaitUninterruptibly(closed, TimeUnit.NANOSECONDS.convert(timeout));
+        if (!closed.isDone()) {
+            LOG.warn(
+                    "Consenso has not closed within consenso.shutdown-timeout. A state machine or a callback may hang");
+        }
+    }
+
+    private static CompletableFuture<Void> closeApart(AutoCloseable part) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        part.close();
+                    } catch (Exception e) {
+                        LOG.warn("Closing Consenso failed", e);
+                    }
+                },
+                task -> Surroundings.capture().newThread("consenso-close", task).start());
+    }
+}
