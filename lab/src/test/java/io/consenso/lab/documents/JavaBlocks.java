@@ -48,8 +48,8 @@ final class JavaBlocks {
             PeerId self, peer, a, b, c, d, commander; Map<PeerId, InetSocketAddress> peers;
             Bytes value, reading, attack, retreat; void use(Object result) {}
             """;
-    private static final Set<String> OTHER_LANGUAGES =
-            Set.of("", "text", "console", "sh", "bash", "xml", "json", "yaml", "properties", "protobuf", "mermaid");
+    private static final Set<String> OTHER_LANGUAGES = Set.of(
+            "", "text", "console", "sh", "bash", "xml", "json", "yaml", "properties", "kotlin", "protobuf", "mermaid");
     private static final Pattern STATEMENT = Pattern.compile("(?m)(\\);|^\\s*import [\\w. *]+;)\\s*(//.*)?$");
 
     private JavaBlocks() {}
