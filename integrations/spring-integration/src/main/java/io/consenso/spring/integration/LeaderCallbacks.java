@@ -1,0 +1,47 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.spring.integration;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.LeaderEventPublisher;
+
+/** Calls the candidate and the listeners of the application, and logs what they throw. */
+record LeaderCallbacks(Object source, String role, Candidate candidate, LeaderEventPublisher events) {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsensoLeaderInitiator.class);
+
+    void publishGranted(Context context) {
+        call("A listener of OnGrantedEvent", () -> events.publishOnGranted(source, context, role));
+    }
+
+    /** Returns false if the candidate cannot lead. */
+    boolean onGranted(Context context) {
+        try {
+            candidate.onGranted(context);
+            return true;
+        } catch (InterruptedException e) {
+            return false;
+        } catch (Throwable e) {
+            LOG.warn("Candidate.onGranted failed, so this process gives up the role '{}'", role, e);
+            return false;
+        }
+    }
+
+    void onRevoked(Context context) {
+        call("Candidate.onRevoked", () -> candidate.onRevoked(context));
+    }
+
+    void publishRevoked(Context context) {
+        call("A listener of OnRevokedEvent", () -> events.publishOnRevoked(source, context, role));
+    }
+
+    private void call(String what, Runnable callback) {
+        try {
+            callback.run();
+        } catch (Throwable e) {
+            LOG.warn("{} failed for the role '{}'", what, role, e);
+        }
+    }
+}
