@@ -108,4 +108,31 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- -Dquick -Doldest-shedlock: runs the classes and the tests of the last build on ShedLock 6. -->
+      <id>oldest-shedlock</id>
+      <activation>
+        <property>
+          <name>oldest-shedlock</name>
+        </property>
+      </activation>
+      <properties>
+        <shedlock.version>6.6.1</shedlock.version>
+        <flatten.skip>true</flatten.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -60,7 +60,7 @@ final class RealGroup implements AutoCloseable {
         }
     }
 
-    private static Map<PeerId, InetSocketAddress> freeAddresses() throws IOException {
+    static Map<PeerId, InetSocketAddress> freeAddresses() throws IOException {
         InetAddress host = InetAddress.getLoopbackAddress();
         try (ServerSocket a = new ServerSocket(0, 1, host);
                 ServerSocket b = new ServerSocket(0, 1, host);
