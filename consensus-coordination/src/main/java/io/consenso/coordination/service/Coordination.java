@@ -54,9 +54,10 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Opens a client in a process that is not a member of the group. The process receives all commands of the group and
-     * keeps a copy of its state, which must fit into one frame of the transport. Do not close the remote client before
-     * {@link #closeAsync} has completed.
+     * Opens a client in a process that is not a member of the group. The process receives only its own requests, the
+     * changes that it watches, the leases, and changes of the leaders of latches. While a member of an older build
+     * answers, it keeps a copy of the whole state instead, which must fit into one frame of the transport. Do not close
+     * the remote client before {@link #closeAsync} has completed.
      */
     public static Coordination on(Client remote, CoordinationOptions options) {
         return on(remote, options, Host.system());
@@ -64,16 +65,12 @@ public final class Coordination implements AutoCloseable {
 
     /** Opens a client in a process that is not a member. The remote client must use the same host. */
     public static Coordination on(Client remote, CoordinationOptions options, Host host) {
-        RemoteState state = new RemoteState(remote, host);
-        Coordination coordination = on(state.access(), state.machine(), options, host);
-        coordination.client.onEnd(state::stop);
-        state.onFault(coordination.client::disconnected);
-        state.poll();
-        return coordination;
+        return new Coordination(RemoteState.open(remote, options, host));
     }
 
     static Coordination on(GroupAccess group, CoordinationMachine machine, CoordinationOptions options, Host host) {
-        CoordinationClient client = new CoordinationClient(group, machine, options, host);
+        CoordinationClient client =
+                new CoordinationClient(group, ObservedState.of(machine), new Watchers(() -> {}), options, host);
         client.open();
         return new Coordination(client);
     }

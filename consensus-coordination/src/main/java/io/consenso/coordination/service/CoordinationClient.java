@@ -29,14 +29,14 @@ final class CoordinationClient implements MachineObserver {
     static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
 
     private final GroupAccess group;
-    private final CoordinationMachine machine;
+    private final ObservedState state;
     private final Host host;
     private final Host.Lane lane;
     private final long id;
     private final AtomicLong requests = new AtomicLong();
     private final Lease lease;
     private final LeaseMonitor monitor;
-    private final Watchers watchers = new Watchers();
+    private final Watchers watchers;
     private final PendingReleases releases;
     private final PendingAcquires acquires;
     private final KeepAlives keepAlives;
@@ -45,9 +45,11 @@ final class CoordinationClient implements MachineObserver {
     private volatile boolean isClosed;
     private boolean hasEnded;
 
-    CoordinationClient(GroupAccess group, CoordinationMachine machine, CoordinationOptions options, Host host) {
+    CoordinationClient(
+            GroupAccess group, ObservedState state, Watchers watchers, CoordinationOptions options, Host host) {
         this.group = group;
-        this.machine = machine;
+        this.state = state;
+        this.watchers = watchers;
         this.host = host;
         lane = Surroundings.capture().around(host.lane("coordination"));
         // In a command, 0 means that no client sent it.
@@ -60,11 +62,15 @@ final class CoordinationClient implements MachineObserver {
     }
 
     void open() {
-        machine.addObserver(this);
+        state.addObserver(this);
     }
 
-    CoordinationMachine machine() {
-        return machine;
+    long id() {
+        return id;
+    }
+
+    ObservedState state() {
+        return state;
     }
 
     Lease lease() {
@@ -209,12 +215,12 @@ final class CoordinationClient implements MachineObserver {
     }
 
     @Override
-    public void settled(QueueKey queue, QueuedRequest request) {
+    public void settled(QueuedRequest request) {
         onOwn(request, acquire -> acquires.settledInLog(acquire, request));
     }
 
     @Override
-    public void expired(QueueKey queue, QueuedRequest request) {
+    public void expired(QueuedRequest request) {
         onOwn(request, acquire -> acquires.expired(acquire, request));
     }
 
@@ -241,7 +247,6 @@ final class CoordinationClient implements MachineObserver {
 
     @Override
     public void restored() {
-        monitor.forgetAll();
         lane.execute(() -> {
             acquires.reconcile();
             watchers.missedChanges();
@@ -267,7 +272,7 @@ final class CoordinationClient implements MachineObserver {
         execute(() -> {
             if (!isClosed) {
                 isClosed = true;
-                machine.removeObserver(this);
+                state.removeObserver(this);
                 monitor.forgetAll();
                 acquires.close();
                 CompletableFuture<Void> unused = releases.allDone().thenRun(this::end);

@@ -7,17 +7,18 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.EffectSource;
-import io.consenso.Effects;
 import io.consenso.StateMachine;
 import io.consenso.coordination.service.proto.ChangeCounter;
 import io.consenso.coordination.service.proto.ChangeEntry;
+import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.Done;
 import io.consenso.coordination.service.proto.Enter;
+import io.consenso.coordination.service.proto.Events;
+import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.Expire;
-import io.consenso.coordination.service.proto.KeepAlive;
 import io.consenso.coordination.service.proto.Leave;
 import io.consenso.coordination.service.proto.LeaveReply;
 import io.consenso.coordination.service.proto.QueueQuery;
@@ -47,17 +48,16 @@ import java.util.function.LongSupplier;
  * Instead, another client proposes to expire a client whose commands it has not seen for longer than the lease, by its
  * monotonic clock. The machine ignores the proposal if the log contains a newer command of that client.
  *
- * <p><b>Remote clients</b> follow the change feed of the group. A state machine that wraps this one may forward {@link
- * #feature}, either on all replicas or on none. If it does not, remote clients ask for each log entry.
+ * <p><b>Remote clients</b> query the recent events of the machine, of which it keeps at most 16 MiB.
  */
-public final class CoordinationMachine implements StateMachine, EffectSource {
+public final class CoordinationMachine implements StateMachine {
     private final Limits limits;
     private final Observers observers = new Observers();
     private WaitQueues queues;
     private CountersAndMaps values;
     private long sequence;
     private final RecentCommands recent = new RecentCommands();
-    private final CommandFeed feed = new CommandFeed();
+    private final RecentEvents events = new RecentEvents(() -> queues);
 
     /** Creates an empty state. */
     public CoordinationMachine() {
@@ -68,22 +68,27 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
         this.limits = limits;
         queues = new WaitQueues(this::next, limits, observers);
         values = new CountersAndMaps(this::next, limits, observers);
+        observers.all.add(events);
     }
 
     private long next() {
         return ++sequence;
     }
 
+    /** Offers an {@link EffectSource} without effects, so that an outvoted replica halts by default. */
     @Override
-    public synchronized void attach(Effects effects) {
-        feed.attach(effects);
+    public <T> Optional<T> feature(Class<T> type) {
+        EffectSource source = effects -> {};
+        return type == EffectSource.class ? Optional.of(type.cast(source)) : StateMachine.super.feature(type);
     }
 
     @Override
     public synchronized Bytes apply(Command command) {
+        recent.add(command);
+        events.begin(command.index());
         CoordinationReply.Builder reply = CoordinationReply.newBuilder();
         try {
-            apply(command, parse(command, reply), reply);
+            apply(command, CoordinationCommand.parseFrom(command.payload().asByteBuffer()), reply);
         } catch (InvalidProtocolBufferException e) {
             reply.setRefusal(Refusal.newBuilder()
                     .setReason(Refusal.Reason.MALFORMED)
@@ -94,37 +99,17 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
         return Bytes.wrap(reply.build().toByteArray());
     }
 
-    private CoordinationCommand parse(Command command, CoordinationReply.Builder reply)
-            throws InvalidProtocolBufferException {
-        try {
-            return CoordinationCommand.parseFrom(command.payload().asByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
-            publish(command, true, reply);
-            throw e;
-        }
-    }
-
-    /** Offers a command to the remote copies. Must precede each change, because the feed may reject the command. */
-    private void publish(Command command, boolean isRepeatable, CoordinationReply.Builder reply) {
-        feed.emit(command, isRepeatable && recent.lastIndex() != RecentCommands.UNKNOWN_INDEX, reply);
-        recent.add(command);
-        if (!isRepeatable) {
-            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
-        }
-    }
-
     private void apply(Command command, CoordinationCommand parsed, CoordinationReply.Builder reply)
             throws RefusedException, InvalidProtocolBufferException {
         if (Format1.isNeeded(parsed, command.session(), queues)) {
             // A remote copy could not repeat this command, because it does not know the session.
-            publish(command, false, reply);
+            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
             execute(
                     Format1.translate(parsed, command.session(), queues, this::next),
                     command.index(),
                     this::next,
                     reply);
         } else {
-            publish(command, true, reply);
             queues.heard(parsed.getClient(), command.index());
             execute(parsed, command.index(), command::index, reply);
         }
@@ -133,7 +118,7 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
     private void execute(CoordinationCommand parsed, long index, LongSupplier heardAt, CoordinationReply.Builder reply)
             throws RefusedException {
         switch (parsed.getCommandCase()) {
-            case KEEP_ALIVE -> keepAlive(parsed.getKeepAlive(), reply);
+            case KEEP_ALIVE -> reply.setDone(Done.getDefaultInstance());
             case ENTER -> enter(parsed.getEnter(), heardAt, reply);
             case LEAVE -> leave(parsed.getLeave(), reply);
             case EXPIRE -> expire(parsed.getExpire(), reply);
@@ -141,13 +126,6 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
             case CHANGE_ENTRY -> change(parsed.getChangeEntry(), index, reply);
             case COMMAND_NOT_SET -> throw new RefusedException(Refusal.Reason.MALFORMED, "no command");
         }
-    }
-
-    private void keepAlive(KeepAlive keepAlive, CoordinationReply.Builder reply) {
-        if (keepAlive.getStartsFeed()) {
-            feed.start();
-        }
-        reply.setDone(Done.getDefaultInstance());
     }
 
     private void enter(Enter enter, LongSupplier heardAt, CoordinationReply.Builder reply) throws RefusedException {
@@ -196,8 +174,7 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
     @Override
     public synchronized void sessionExpired(long session, long timeMillis) {
         if (Format1.removeWaiting(session, queues)) {
-            recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
-            feed.emitGap();
+            restartAfter(RecentCommands.UNKNOWN_INDEX);
         }
     }
 
@@ -205,7 +182,12 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
     @Override
     public synchronized void historyBegan(long timeMillis) {
         sequence = Math.max(sequence, TimeUnit.MILLISECONDS.toMicros(timeMillis));
-        recent.restartAfter(RecentCommands.UNKNOWN_INDEX);
+        restartAfter(RecentCommands.UNKNOWN_INDEX);
+    }
+
+    private void restartAfter(long index) {
+        recent.restartAfter(index);
+        events.restartAfter(index);
     }
 
     @Override
@@ -223,12 +205,24 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
                 reply.setEntry(values.entry(
                         parsed.getEntry().getMap(), parsed.getEntry().getKey()));
             case QUEUE -> reply.setQueue(queue(parsed.getQueue()));
-            case CHANGES ->
-                reply.setChanges(
-                        recent.changes(parsed.getChanges(), this::snapshot).setFeed(feed.state()));
+            case CHANGES -> changes(parsed.getChanges(), reply);
+            case KEYS -> reply.setKeys(values.keys(parsed.getKeys()));
+            case KEY_COUNT -> reply.setKeyCount(values.count(parsed.getKeyCount()));
             case QUERY_NOT_SET -> reply.setDone(Done.getDefaultInstance());
         }
         return Bytes.wrap(reply.build().toByteArray());
+    }
+
+    private void changes(ChangesQuery query, CoordinationReply.Builder reply) {
+        if (query.hasEvents()) {
+            reply.setEvents(events(query.getEvents()));
+        } else {
+            reply.setChanges(recent.changes(query, this::snapshot));
+        }
+    }
+
+    synchronized Events events(EventsQuery query) {
+        return events.answer(query);
     }
 
     private QueueReply queue(QueueQuery query) {
@@ -246,7 +240,6 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
         StateEnd end = StateEnd.newBuilder()
                 .setSequence(sequence)
                 .setLastIndex(recent.lastIndex())
-                .setIsFeedStarted(feed.isStarted())
                 .build();
         return new MachineSnapshot(queues, values, end);
     }
@@ -257,12 +250,11 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
         CountersAndMaps newValues = new CountersAndMaps(this::next, limits, observers);
         StateEnd end = MachineSnapshot.read(in, newQueues, newValues);
         sequence = end.getSequence();
-        recent.restartAfter(end.getLastIndex());
-        feed.restore(end.getIsFeedStarted());
         queues = newQueues;
         values = newValues;
         observers.restored();
         queues.forEachHolder(holder -> tell(holder, observers));
+        restartAfter(end.getLastIndex());
     }
 
     private static void tell(LeaseHolder holder, MachineObserver observer) {
@@ -281,14 +273,12 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
 
     /** Returns the request as this replica knows it. */
     synchronized Optional<QueuedRequest> find(QueueKey key, RequestId request) {
-        WaitQueue queue = queues.queues.get(key);
-        return queue == null ? Optional.empty() : queue.find(request);
+        return queues.find(key, request);
     }
 
     /** Returns the oldest granted request of the queue as this replica knows it. */
     synchronized Optional<QueuedRequest> first(QueueKey key) {
-        WaitQueue queue = queues.queues.get(key);
-        return queue == null ? Optional.empty() : queue.first();
+        return queues.first(key);
     }
 
     static com.google.protobuf.ByteString toByteString(Bytes bytes) {
@@ -310,13 +300,23 @@ public final class CoordinationMachine implements StateMachine, EffectSource {
         }
 
         @Override
-        public void settled(QueueKey queue, QueuedRequest request) {
-            all.forEach(each -> each.settled(queue, request));
+        public void entered(QueuedRequest request) {
+            all.forEach(each -> each.entered(request));
         }
 
         @Override
-        public void expired(QueueKey queue, QueuedRequest request) {
-            all.forEach(each -> each.expired(queue, request));
+        public void left(QueuedRequest request) {
+            all.forEach(each -> each.left(request));
+        }
+
+        @Override
+        public void settled(QueuedRequest request) {
+            all.forEach(each -> each.settled(request));
+        }
+
+        @Override
+        public void expired(QueuedRequest request) {
+            all.forEach(each -> each.expired(request));
         }
 
         @Override

@@ -9,12 +9,16 @@ import io.consenso.coordination.service.proto.ChangeEntry;
 import io.consenso.coordination.service.proto.CounterReply;
 import io.consenso.coordination.service.proto.EntryReply;
 import io.consenso.coordination.service.proto.EntryState;
+import io.consenso.coordination.service.proto.KeysQuery;
+import io.consenso.coordination.service.proto.KeysReply;
 import io.consenso.coordination.service.proto.Refusal;
+import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** All counters and maps. Map entries are immutable, so a snapshot only copies references. */
 final class CountersAndMaps {
@@ -22,7 +26,7 @@ final class CountersAndMaps {
     private final Limits limits;
     private final MachineObserver observer;
     final Map<String, Long> counters = new TreeMap<>();
-    final Map<String, Map<String, EntryState>> maps = new TreeMap<>();
+    final Map<String, NavigableMap<String, EntryState>> maps = new TreeMap<>();
 
     CountersAndMaps(LongSupplier sequence, Limits limits, MachineObserver observer) {
         this.sequence = sequence;
@@ -59,6 +63,30 @@ final class CountersAndMaps {
         EntryReply.Builder reply = EntryReply.newBuilder();
         find(map, key).ifPresent(reply::setEntry);
         return reply.build();
+    }
+
+    KeysReply keys(KeysQuery query) {
+        boolean isContinued = query.hasAfter() && query.getAfter().compareTo(query.getPrefix()) >= 0;
+        KeysReply.Builder reply = KeysReply.newBuilder();
+        keysFrom(query, isContinued ? query.getAfter() : query.getPrefix(), !isContinued)
+                .limit(Math.min(Integer.toUnsignedLong(query.getLimit()), SharedMap.KEYS_MAX))
+                .forEachOrdered(reply::addKeys);
+        return reply.build();
+    }
+
+    int count(KeysQuery query) {
+        return query.getPrefix().isEmpty()
+                ? entries(query.getMap()).size()
+                : (int) keysFrom(query, query.getPrefix(), true).count();
+    }
+
+    private Stream<String> keysFrom(KeysQuery query, String from, boolean isIncluded) {
+        return entries(query.getMap()).tailMap(from, isIncluded).keySet().stream()
+                .takeWhile(key -> key.startsWith(query.getPrefix()));
+    }
+
+    private NavigableMap<String, EntryState> entries(String map) {
+        return maps.getOrDefault(map, Collections.emptyNavigableMap());
     }
 
     EntryReply change(ChangeEntry change, long index, int namesLeft) throws RefusedException {
@@ -128,8 +156,7 @@ final class CountersAndMaps {
     }
 
     private Optional<EntryState> find(String map, String key) {
-        @Nullable Map<String, EntryState> entries = maps.get(map);
-        return entries == null ? Optional.empty() : Optional.ofNullable(entries.get(key));
+        return Optional.ofNullable(entries(map).get(key));
     }
 
     static Bytes bytes(ByteString value) {

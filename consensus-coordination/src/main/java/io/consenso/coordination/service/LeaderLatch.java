@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ public final class LeaderLatch implements AutoCloseable {
     private final QueueKey key;
     private final Runnable unwatch;
     private final List<Consumer<Optional<Leader>>> listeners = new CopyOnWriteArrayList<>();
+    private final Queue<Consumer<Optional<Leader>>> uncalled = new ConcurrentLinkedQueue<>();
     private Optional<Leader> reported = Optional.empty();
     private volatile Optional<QueuedRequest> first = Optional.empty();
     private volatile @Nullable Grant leading;
@@ -123,7 +126,7 @@ public final class LeaderLatch implements AutoCloseable {
 
     /**
      * Returns the leader that this process knows. Returns this process itself only while its lease is valid. Always
-     * empty if the latch is closed.
+     * empty if the latch is closed. A process that is not a member learns the leader of a new latch with a query.
      */
     public Optional<Leader> leader() {
         return isClosed
@@ -135,20 +138,38 @@ public final class LeaderLatch implements AutoCloseable {
     /**
      * Adds a listener. It is called at once with the current leader, and then after each change, on the client's lane.
      * It may miss intermediate leaders if changes follow each other quickly. Must not block. An exception is logged.
+     *
+     * <p>In a process that is not a member, the first call waits for the query of a new latch, but at most a third of a
+     * lease.
      */
     public void listen(Consumer<Optional<Leader>> listener) {
         client.execute(() -> {
-            listeners.add(listener);
-            ApplicationCalls.tell(() -> listener.accept(leader()));
+            uncalled.add(listener);
+            reportChange();
+            if (!uncalled.isEmpty()) {
+                client.later(this::callNewListeners);
+            }
         });
     }
 
+    private void callNewListeners() {
+        for (var next = uncalled.poll(); next != null; next = uncalled.poll()) {
+            Consumer<Optional<Leader>> listener = next;
+            listeners.add(listener);
+            ApplicationCalls.tell(() -> listener.accept(leader()));
+        }
+    }
+
     private void reportChange() {
-        first = client.machine().first(key);
+        boolean isKnown = client.state().knowsFirst(key);
+        first = client.state().first(key);
         Optional<Leader> leader = leader();
         if (!isClosed && !leader.equals(reported)) {
             reported = leader;
             ApplicationCalls.tellAll(listeners, listener -> listener.accept(leader));
+        }
+        if (isKnown || isClosed || client.isClosed()) {
+            callNewListeners();
         }
     }
 

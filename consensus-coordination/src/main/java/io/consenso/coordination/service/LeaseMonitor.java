@@ -19,6 +19,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * <p>A lease counts from the moment when this replica applied the latest command of the client. The monitor waits a
  * quarter longer than the lease, because this process's clock may run a quarter faster than the clock of the client. If
  * this replica applies a command late, or again after a restart, the lease only expires later.
+ *
+ * <p>Missed events do not restart a lease, so a process that misses them often still expires the others. It may then
+ * propose once to expire a client that is gone.
  */
 final class LeaseMonitor {
     private static final long MILLIS = Duration.ofMillis(1).toNanos();
@@ -56,7 +59,9 @@ final class LeaseMonitor {
     /** Called when the replica applies a command of the client, on the replica's thread. */
     void heard(long client, long index, long ttlMillis) {
         boolean isFirst = latest.isEmpty();
-        latest.put(client, new LatestCommand(index, host.nanoTime(), ttlMillis * MILLIS));
+        LatestCommand known = latest.get(client);
+        long heardNanos = known != null && known.index == index ? known.heardNanos : host.nanoTime();
+        latest.put(client, new LatestCommand(index, heardNanos, ttlMillis * MILLIS));
         if (isFirst) {
             lane.execute(() -> timer.in(checkEveryNanos));
         }
@@ -75,17 +80,22 @@ final class LeaseMonitor {
             long now = host.nanoTime();
             latest.forEach((client, command) -> {
                 if (client != ownClient && command.isOverdue(now) && expiring.add(client)) {
-                    expire(client, command.index);
+                    expire(client, command);
                 }
             });
             timer.in(checkEveryNanos);
         }
     }
 
-    private void expire(long client, long lastHeard) {
-        Expire.Builder expire = Expire.newBuilder().setClient(client).setLastHeard(lastHeard);
+    private void expire(long client, LatestCommand command) {
+        Expire.Builder expire = Expire.newBuilder().setClient(client).setLastHeard(command.index);
         CompletableFuture<CoordinationReply> unused = group.propose(
                         CoordinationCommand.newBuilder().setExpire(expire).build())
-                .whenComplete((reply, failure) -> lane.execute(() -> expiring.remove(client)));
+                .whenComplete((reply, failure) -> lane.execute(() -> {
+                    expiring.remove(client);
+                    if (failure == null) {
+                        latest.remove(client, command);
+                    }
+                }));
     }
 }

@@ -19,11 +19,17 @@ interface MachineObserver {
     /** The client no longer holds or waits for anything. */
     default void gone(long client) {}
 
+    /** The request was added to its queue, and waits. */
+    default void entered(QueuedRequest request) {}
+
+    /** The client has released the request or given it up. The parameter has its state before that. */
+    default void left(QueuedRequest request) {}
+
     /** The request was granted, or its generation of a barrier broke. */
-    default void settled(QueueKey queue, QueuedRequest request) {}
+    default void settled(QueuedRequest request) {}
 
     /** The request was removed because the lease of its client has expired. The parameter has its state before that. */
-    default void expired(QueueKey queue, QueuedRequest request) {}
+    default void expired(QueuedRequest request) {}
 
     /** The first granted request of the queue has changed. */
     default void firstChanged(QueueKey queue) {}
@@ -31,6 +37,9 @@ interface MachineObserver {
     /** A map entry was written or removed. */
     default void entryChanged(String map, String key, Optional<Bytes> value, long version, long index) {}
 
-    /** A snapshot has replaced the state. The observer has not received the events in between. */
+    /**
+     * The observer has missed events, for example because a snapshot has replaced the state. {@link #heard} is called for
+     * each client that holds or waits for something now, but {@link #gone} is not called for the others.
+     */
     default void restored() {}
 }

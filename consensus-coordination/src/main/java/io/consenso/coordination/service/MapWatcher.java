@@ -10,8 +10,9 @@ public interface MapWatcher {
     void onChange(MapChange change);
 
     /**
-     * The replica has restored a snapshot, so some changes may have been missed. Read the entries again. Later changes
-     * are reported as usual. Every watcher must implement this method, or {@link #onJump}.
+     * Some changes may have been missed, because the replica has restored a snapshot, or because a remote client has
+     * just begun or has fallen behind. Read the entries again. Later changes are reported as usual. Every watcher must
+     * implement this method, or {@link #onJump}.
      */
     default void onMissedChanges() {
         onJump();

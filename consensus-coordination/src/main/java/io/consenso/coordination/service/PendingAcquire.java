@@ -26,6 +26,7 @@ final class PendingAcquire {
     private RequestId id;
     private Stage stage = Stage.ASKING;
     private int attempts;
+    private long beganNanos;
     private volatile boolean isAnswered;
 
     /** The stages of a request. */
@@ -61,6 +62,15 @@ final class PendingAcquire {
 
     long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    /** Notes that the request is about to be sent for the first time. */
+    void begin(long nowNanos) {
+        beganNanos = nowNanos;
+    }
+
+    long beganNanos() {
+        return beganNanos;
     }
 
     /** Returns the future of the caller. The caller gives up the request by completing it. */

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PendingAcquires {
     private final CoordinationClient client;
-    private final CoordinationMachine machine;
+    private final ObservedState state;
     private final CoordinationOptions options;
     private final Host host;
     private final Host.Lane lane;
@@ -49,7 +49,7 @@ final class PendingAcquires {
         this.options = options;
         this.host = host;
         this.lane = lane;
-        machine = client.machine();
+        state = client.state();
         lease = client.lease();
         deadlineTimer = new LaneTimer(host, lane, this::giveUpLate);
         leaseTimer = new LaneTimer(host, lane, this::loseExpired);
@@ -83,6 +83,7 @@ final class PendingAcquires {
             acquire.fail(closed());
             return;
         }
+        acquire.begin(host.nanoTime());
         acquires.put(acquire.id(), acquire);
         deadlines.add(acquire);
         deadlineTimer.at(deadlines.first().deadlineNanos());
@@ -116,16 +117,16 @@ final class PendingAcquires {
             settled(acquire, request);
         } else if (acquire.stage() == Stage.ASKING) {
             acquire.enter(Stage.WAITING);
-            if (machine.find(acquire.key(), acquire.id()).isEmpty()) {
-                // The replica restored a snapshot that no longer contains the request. An event on the lane may still
-                // tell the outcome, so look after it.
-                lane.execute(() -> reconcileIfWaiting(acquire, request.id()));
-            }
+        }
+        if (acquire.isOpen() && state.find(acquire.key(), acquire.id()).isEmpty()) {
+            // The events may have been missed, and the state no longer contains the request. An event on the lane may
+            // still tell the outcome, so look after it.
+            lane.execute(() -> reconcileIfUndelivered(acquire, request.id()));
         }
     }
 
-    private void reconcileIfWaiting(PendingAcquire acquire, RequestId request) {
-        if (acquire.stage() == Stage.WAITING && acquire.isOpen(request)) {
+    private void reconcileIfUndelivered(PendingAcquire acquire, RequestId request) {
+        if ((acquire.stage() == Stage.WAITING || acquire.stage() == Stage.GRANTED) && acquire.isOpen(request)) {
             reconcile(acquire);
         }
     }
@@ -279,7 +280,7 @@ final class PendingAcquires {
     void deliverGranted() {
         for (PendingAcquire acquire : List.copyOf(undelivered)) {
             undelivered.remove(acquire);
-            machine.find(acquire.key(), acquire.id())
+            state.find(acquire.key(), acquire.id())
                     .filter(request -> !request.isWaiting())
                     .ifPresent(request -> deliver(acquire, request.token()));
         }
@@ -381,15 +382,19 @@ final class PendingAcquires {
     }
 
     /**
-     * Finds out the state of all requests after the replica has restored a snapshot, which replaces an unknown part of
-     * the log.
+     * Finds out the state of all requests after events were missed.
      */
     void reconcile() {
         List.copyOf(acquires.values()).forEach(this::reconcile);
     }
 
+    /** A new or idle client has no valid lease, but the group keeps its request for the duration of one. */
+    private boolean mayHaveExpired(PendingAcquire acquire) {
+        return !lease.isValid() && host.nanoTime() - acquire.beganNanos() >= lease.lastingNanos();
+    }
+
     private void reconcile(PendingAcquire acquire) {
-        Optional<QueuedRequest> found = machine.find(acquire.key(), acquire.id());
+        Optional<QueuedRequest> found = state.find(acquire.key(), acquire.id());
         boolean isBarrier = acquire.key().kind() == QueueKind.BARRIER;
         if (found.isPresent()) {
             if (!found.get().isWaiting()) {
@@ -397,7 +402,7 @@ final class PendingAcquires {
             }
         } else if (acquire.stage() == Stage.HELD) {
             lose(acquire);
-        } else if (isBarrier && !(acquire.stage() == Stage.ASKING && lease.isValid())) {
+        } else if (isBarrier && (acquire.stage() != Stage.ASKING || mayHaveExpired(acquire))) {
             withdraw(acquire);
             fail(
                     acquire,

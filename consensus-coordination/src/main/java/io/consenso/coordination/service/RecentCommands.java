@@ -15,8 +15,8 @@ import java.util.Iterator;
 import java.util.function.Supplier;
 
 /**
- * The last commands that a machine has applied, for a {@link RemoteState} that asks for them because it cannot read the
- * {@link CommandFeed}, or has a build without it. Snapshots do not contain them.
+ * The last commands that a machine has applied, for remote clients of older builds, which keep a copy of the whole
+ * state. Snapshots do not contain them.
  */
 final class RecentCommands {
     static final long UNKNOWN_INDEX = 0;
@@ -62,11 +62,12 @@ final class RecentCommands {
         }
     }
 
-    Changes.Builder changes(ChangesQuery query, Supplier<ReplicatedState.Snapshot> state) {
+    Changes changes(ChangesQuery query, Supplier<ReplicatedState.Snapshot> state) {
         Changes.Builder changes = Changes.newBuilder().setLastIndex(lastIndex);
-        return query.hasAfter() && query.getAfter() >= completeAfter
-                ? changes.addAllCommands(after(query.getAfter()))
-                : changes.setSnapshot(encode(state.get())).setIsIndexUnknown(completeAfter == NEVER);
+        if (query.hasAfter() && query.getAfter() >= completeAfter) {
+            return changes.addAllCommands(after(query.getAfter())).build();
+        }
+        return changes.setSnapshot(encode(state.get())).build();
     }
 
     private Iterable<LoggedCommand> after(long index) {

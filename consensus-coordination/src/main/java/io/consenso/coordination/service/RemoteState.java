@@ -2,296 +2,288 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
-import io.consenso.Command;
 import io.consenso.ConsensusException;
-import io.consenso.EventPosition;
 import io.consenso.ReadMode;
 import io.consenso.client.Client;
-import io.consenso.coordination.ApplicationCalls;
-import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.coordination.service.proto.Events;
+import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.KeepAlive;
-import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the state in a process that is not a member. A query returns the state, and the copy then applies the
- * commands in the change feed. A command of this process completes when the copy contains it, as on a replica.
+ * Keeps a {@link RemoteView} current. A query waits on a member for the next log entry, and returns the events since the
+ * last answer. A command of this process completes when the view contains it, as on a replica.
  *
- * <p>After a gap in the feed, the same query returns the missing commands or the state. If the group has no feed, because
- * it is below version 3 of the library or its machine is wrapped, that query is repeated for each log entry.
+ * <p>A member keeps a waiting query until its deadline, also if it is cancelled. So a new watcher does not replace that
+ * query. A second one, which does not wait, asks for the leader of a new latch. If an answer may lack a change for a new
+ * watcher of a map, it is dropped. The next query then asks for all changes, so that further watchers cannot delay it.
  */
 final class RemoteState {
-    /** How long a reply waits for an event before a query is sent instead. Unlike the feed, a query has a deadline. */
-    private static final long SILENCE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long NONE = -1;
 
     private final Client client;
+    private final Host host;
     private final Host.Lane lane;
-    private final CoordinationMachine machine = new CoordinationMachine();
-
+    private final RemoteView view = new RemoteView();
+    private final Watchers watchers = new Watchers(this::pollSoon);
+    private final HeldReplies held = new HeldReplies();
     private final CompletableFuture<Throwable> fault = new CompletableFuture<>();
 
     // Guarded by this.
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
-    private long knownIndex = -1;
+    private final StateCopy copy = new StateCopy();
+    private final List<Poll> polls = new ArrayList<>();
+    private long ownClient;
+
+    /** The view has all events up to this log entry. */
+    private long knownIndex = NONE;
+
+    /** A member has answered at this log entry. It is later than {@link #knownIndex} if the answer was cut. */
+    private long seenIndex;
+
+    private boolean needsState = true;
+    private boolean needsAllEntries;
+    private boolean isResting;
+    private boolean lacksRoom;
     private boolean isStopped;
 
-    /** The number of commands that the copy has of the entry after {@link #knownIndex}. */
-    private int knownCommands;
+    /**
+     * A query in progress. All of them ask for the events after {@link #knownIndex}.
+     *
+     * @param answeredIndex {@link Client#index} when it began
+     * @param watchersAdded {@link Watchers#mapWatchersAdded} when it began
+     */
+    private record Poll(
+            ChangesQuery query,
+            boolean waits,
+            long indexMin,
+            long answeredIndex,
+            long watchersAdded,
+            long beganNanos,
+            CompletableFuture<Bytes> reply) {}
 
-    // Lane only.
-    private @Nullable FeedReader reader;
-    private long repeated;
-    private boolean isWatchingSilence;
-
-    /** A reply that waits until the copy has this log entry, or this number of its commands. */
-    private record Held(long index, int commands, Bytes reply, CompletableFuture<Bytes> future) {}
-
-    RemoteState(Client client, Host host) {
+    private RemoteState(Client client, Host host) {
         this.client = client;
+        this.host = host;
         lane = Surroundings.capture().around(host.lane("coordination-state"));
     }
 
-    CoordinationMachine machine() {
-        return machine;
+    /** Returns a client that follows the group until it has ended. */
+    static CoordinationClient open(Client remote, CoordinationOptions options, Host host) {
+        RemoteState state = new RemoteState(remote, host);
+        CoordinationClient opened = new CoordinationClient(
+                new GroupAccess(state::propose, state::query), state.view, state.watchers, options, host);
+        opened.open();
+        opened.onEnd(state::stop);
+        state.begin(opened.id(), opened::disconnected);
+        return opened;
     }
 
-    /** Runs the action when the copy can no longer follow the group. */
-    void onFault(Consumer<Throwable> action) {
-        var unused = fault.thenAccept(action);
-    }
-
-    GroupAccess access() {
-        return new GroupAccess(this::propose, client::query);
+    private synchronized void begin(long id, Consumer<Throwable> disconnected) {
+        ownClient = id;
+        var unused = fault.thenAccept(disconnected);
+        poll();
     }
 
     /** The lock keeps the replies in the order of the commands, also if one arrives before its callback is set. */
     private synchronized CompletableFuture<Bytes> propose(Bytes command) {
+        pollIfRefused();
         return fault.isDone()
                 ? CompletableFuture.failedFuture(fault.join())
                 : client.propose(command).thenCompose(this::hold);
+    }
+
+    private synchronized CompletableFuture<Bytes> query(Bytes query) {
+        pollIfRefused();
+        return client.query(query);
+    }
+
+    /** Gives the next free place in a full client to the poll, because the replies of all commands wait for it. */
+    private void pollIfRefused() {
+        if (lacksRoom) {
+            poll();
+        }
     }
 
     private synchronized CompletableFuture<Bytes> hold(Bytes reply) {
         if (isStopped) {
             return CompletableFuture.completedFuture(reply);
         }
-        CompletableFuture<Bytes> future = new CompletableFuture<>();
-        held.add(held(reply, future));
+        CompletableFuture<Bytes> future = held.add(client.index(), reply);
         lane.execute(this::release);
         return future;
     }
 
-    private Held held(Bytes reply, CompletableFuture<Bytes> future) {
-        CoordinationReply parsed;
-        try {
-            parsed = CoordinationReply.parseFrom(reply.asByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
-            parsed = CoordinationReply.getDefaultInstance();
-        }
-        return parsed.getEmitted() > 0
-                ? new Held(parsed.getIndex(), parsed.getEmitted(), reply, future)
-                : new Held(client.index(), Integer.MAX_VALUE, reply, future);
-    }
-
-    /** Requests the next changes, and follows the group until {@link #stop}. */
-    void poll() {
-        poll(0);
-    }
-
-    private synchronized void poll(long indexMin) {
-        long answered = client.index();
-        long wanted = Math.max(Math.max(knownIndex + 1, indexMin), answered);
-        ChangesQuery.Builder changes = ChangesQuery.newBuilder();
-        if (knownIndex >= 0) {
-            changes.setAfter(knownIndex);
-        }
-        Bytes query = Bytes.wrap(
-                CoordinationQuery.newBuilder().setChanges(changes).build().toByteArray());
-        var unused = client.query(query, ReadMode.atLeast(wanted))
-                .whenComplete((reply, failure) -> lane.execute(() -> {
-                    if (failure == null) {
-                        apply(reply, wanted);
-                    } else {
-                        failed(failure, answered);
-                    }
-                }));
-    }
-
-    private void apply(Bytes reply, long wanted) {
-        try {
-            Changes changes = CoordinationReply.parseFrom(reply.asByteBuffer()).getChanges();
-            if (changes.getIsIndexUnknown()) {
-                sendKeepAlive(false);
-                return;
-            }
-            if (changes.hasSnapshot()) {
-                machine.restore(changes.getSnapshot().newInput());
-            }
-            changes.getCommandsList().stream().skip(knownCommands()).forEachOrdered(this::repeat);
-            long index = Math.max(wanted, changes.getLastIndex());
-            reached(index);
-            continueAfter(index, changes.getFeed());
-        } catch (IOException e) {
-            failed(new IllegalStateException("the group's state machine is not a CoordinationMachine", e), wanted);
+    private void release() {
+        held.releaseUpTo(releasedIndex());
+        if (fault.isDone()) {
+            held.failUpTo(Long.MAX_VALUE);
         }
     }
 
-    private void continueAfter(long index, Changes.Feed feed) {
-        if (feed == Changes.Feed.STARTED) {
-            reader = new FeedReader(lane, this::repeat, this::leaveFeed, failure -> {
-                cancelFeed();
-                failed(failure, 0);
-            });
-            client.events(EventPosition.after(index)).subscribe(reader);
-            watchSilence();
-        } else if (feed == Changes.Feed.NOT_STARTED && canAllMembersEmit()) {
-            sendKeepAlive(true);
-        } else {
-            poll();
-        }
+    private synchronized long releasedIndex() {
+        return isStopped ? Long.MAX_VALUE : knownIndex;
     }
 
-    /** A group has an id from version 3 of the library on. Below it, a member might not start the feed, and would differ. */
-    private boolean canAllMembersEmit() {
-        return client.identity().filter(identity -> identity.groupId() != 0).isPresent();
+    private void pollSoon() {
+        lane.execute(this::poll);
     }
 
-    private void leaveFeed(long indexMin) {
-        cancelFeed();
-        poll(indexMin);
-    }
-
-    private void cancelFeed() {
-        if (reader != null) {
-            reader.cancel();
-            reader = null;
-        }
-    }
-
-    private void watchSilence() {
-        if (reader == null || isWatchingSilence || !isHolding()) {
+    /** Sends the next query, unless such a query is in progress. */
+    private synchronized void poll() {
+        if (isStopped || isResting || fault.isDone() || polls.stream().anyMatch(poll -> !poll.waits())) {
             return;
         }
-        isWatchingSilence = true;
-        long before = repeated;
-        lane.after(SILENCE_NANOS, () -> {
-            isWatchingSilence = false;
-            if (reader != null && repeated == before && isHolding()) {
-                leaveFeed(0);
-            }
-            watchSilence();
-        });
-    }
-
-    private synchronized boolean isHolding() {
-        return !held.isEmpty();
-    }
-
-    private synchronized int knownCommands() {
-        return knownCommands;
-    }
-
-    private void repeat(LoggedCommand command) {
-        reached(command.getIndex() - 1);
-        machine.apply(new Command(
-                command.getIndex(), 0, 0, 0, Bytes.wrap(command.getPayload().toByteArray())));
-        repeated++;
-        synchronized (this) {
-            knownCommands++;
+        List<String> latches = view.unknownLatches(watchers.queues());
+        boolean waits = !needsState && latches.isEmpty();
+        if (waits && !polls.isEmpty()) {
+            return;
         }
+        long watchersAdded = watchers.mapWatchersAdded();
+        long answered = client.index();
+        long indexMin = Math.max(Math.max(seenIndex, answered), waits ? knownIndex + 1 : 0);
+        ChangesQuery query = copy.query(eventsQuery(latches));
+        CompletableFuture<Bytes> reply = client.query(
+                Bytes.wrap(
+                        CoordinationQuery.newBuilder().setChanges(query).build().toByteArray()),
+                ReadMode.atLeast(indexMin));
+        await(new Poll(query, waits, indexMin, answered, watchersAdded, host.nanoTime(), reply));
+    }
+
+    private EventsQuery eventsQuery(List<String> latches) {
+        EventsQuery.Builder query = EventsQuery.newBuilder()
+                .setClient(ownClient)
+                .addAllLatches(latches)
+                .putAllPrefixes(watchers.commonPrefixes())
+                .setAllEntries(needsAllEntries);
+        return (needsState ? query : query.setAfter(knownIndex)).build();
+    }
+
+    private void await(Poll poll) {
+        boolean lackedRoom = lacksRoom;
+        lacksRoom = poll.reply()
+                .handle((reply, failure) -> failure instanceof ConsensusException.Overloaded)
+                .getNow(false);
+        if (!lacksRoom) {
+            polls.add(poll);
+            var unused = poll.reply().whenComplete((reply, failure) -> lane.execute(() -> ended(poll, reply, failure)));
+        } else if (!lackedRoom) {
+            lane.after(CoordinationClient.RETRY_NANOS, this::pollAgain);
+        }
+    }
+
+    private synchronized void pollAgain() {
+        lacksRoom = false;
+        poll();
+    }
+
+    private void ended(Poll poll, @Nullable Bytes reply, @Nullable Throwable failure) {
+        if (!remove(poll)) {
+            return;
+        }
+        if (reply != null) {
+            answered(poll, reply);
+        } else if (failure != null) {
+            failed(failure, poll);
+        }
+        poll();
         release();
     }
 
-    /** Submits a command that tells the machines of the replicas their index and may start the feed, and asks again. */
-    private void sendKeepAlive(boolean startsFeed) {
-        long answered = client.index();
+    private synchronized boolean remove(Poll poll) {
+        return polls.remove(poll);
+    }
+
+    private synchronized void answered(Poll poll, Bytes reply) {
+        Events events;
+        try {
+            events = copy.events(poll.query(), poll.indexMin(), CoordinationReply.parseFrom(reply.asByteBuffer()));
+        } catch (IOException e) {
+            fault.complete(new IllegalStateException("the group's state machine is not a CoordinationMachine", e));
+            return;
+        }
+        seenIndex = Math.max(poll.indexMin(), events.getLastIndex());
+        needsAllEntries = events.getSkipsEntries() && poll.watchersAdded() != watchers.mapWatchersAdded();
+        long before = knownIndex;
+        if (events.getIsIndexUnknown()) {
+            sendKeepAlive(poll);
+        } else if (!needsAllEntries) {
+            view.apply(events);
+            needsState = false;
+            knownIndex = events.hasCutAfter() ? events.getCutAfter() : seenIndex;
+        }
+        // The other query stays valid only if neither the view nor the copy has moved.
+        if (seenIndex != before || !copy.query(poll.query().getEvents()).equals(poll.query())) {
+            cancelPolls();
+        }
+    }
+
+    private void cancelPolls() {
+        polls.forEach(poll -> poll.reply().cancel(false));
+        polls.clear();
+    }
+
+    /** Submits a command, from which the machines of the replicas learn their index. */
+    private void sendKeepAlive(Poll poll) {
+        isResting = true;
         CoordinationCommand nothing = CoordinationCommand.newBuilder()
-                .setKeepAlive(KeepAlive.newBuilder().setStartsFeed(startsFeed))
+                .setKeepAlive(KeepAlive.getDefaultInstance())
                 .build();
         var unused = client.propose(Bytes.wrap(nothing.toByteArray()))
                 .whenComplete((reply, failure) -> lane.execute(() -> {
                     if (failure == null) {
-                        poll();
+                        resume();
                     } else {
-                        failed(failure, answered);
+                        failed(failure, poll);
+                        release();
                     }
                 }));
     }
 
-    private void reached(long index) {
-        synchronized (this) {
-            if (index != knownIndex) {
-                knownIndex = index;
-                knownCommands = 0;
-            }
-        }
-        release();
-    }
-
-    private void release() {
-        for (Held next : take(first -> isStopped || isContained(first))) {
-            ApplicationCalls.complete(next.future(), next.reply());
-        }
-        if (fault.isDone()) {
-            abandon(Long.MAX_VALUE);
-        }
-        watchSilence();
-    }
-
-    private synchronized boolean isContained(Held reply) {
-        return reply.index() <= knownIndex || (reply.index() == knownIndex + 1 && reply.commands() <= knownCommands);
-    }
-
     /** A query also fails if the group is idle until its deadline. Replies that have waited as long fail. */
-    private void failed(Throwable failure, long answeredBefore) {
-        if (CoordinationClient.isTemporary(failure)) {
-            if (failure instanceof ConsensusException.NotLeader) {
-                abandon(answeredBefore);
-            }
-            lane.after(CoordinationClient.RETRY_NANOS, this::poll);
-            return;
+    private void failed(Throwable failure, Poll poll) {
+        if (failure instanceof ConsensusException.NotLeader) {
+            held.failUpTo(poll.answeredIndex());
         }
-        fault.complete(failure);
-        release();
-    }
-
-    private void abandon(long upToIndex) {
-        for (Held next : take(first -> first.index() <= upToIndex)) {
-            ApplicationCalls.fail(
-                    next.future(),
-                    new ConsensusException.OutcomeUnknown("applied, but the state after it has not arrived"));
+        if (!rest(failure, poll)) {
+            fault.complete(failure);
         }
     }
 
-    private synchronized List<Held> take(Predicate<Held> condition) {
-        List<Held> taken = new ArrayList<>();
-        while (!held.isEmpty() && condition.test(held.element())) {
-            taken.add(held.remove());
+    /** Pauses the queries, unless this one has taken long. Returns false if no later query can succeed. */
+    private synchronized boolean rest(Throwable failure, Poll poll) {
+        if (failure instanceof ConsensusException.TooLarge
+                && poll.query().getEvents().hasAfter()) {
+            needsState = true;
+        } else if (!CoordinationClient.isTemporary(failure)) {
+            return false;
         }
-        return taken;
+        isResting = true;
+        lane.after(Math.max(0, poll.beganNanos() + CoordinationClient.RETRY_NANOS - host.nanoTime()), this::resume);
+        return true;
+    }
+
+    private synchronized void resume() {
+        isResting = false;
+        poll();
     }
 
     /** Stops following the group. Replies do not wait from now on. */
-    synchronized void stop() {
+    private synchronized void stop() {
         isStopped = true;
+        cancelPolls();
         lane.execute(() -> {
-            cancelFeed();
             release();
             lane.close();
         });

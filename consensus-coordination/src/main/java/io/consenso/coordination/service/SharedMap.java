@@ -3,15 +3,18 @@
 package io.consenso.coordination.service;
 
 import io.consenso.Bytes;
+import io.consenso.ConsensusException;
 import io.consenso.coordination.service.proto.ChangeEntry;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
+import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.EntryQuery;
 import io.consenso.coordination.service.proto.EntryReply;
 import io.consenso.coordination.service.proto.EntryState;
+import io.consenso.coordination.service.proto.KeysQuery;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /**
  * A small linearizable map, for example for settings. Each write gives the entry a new, larger version. A key has at
@@ -20,6 +23,9 @@ import java.util.function.Predicate;
  * the {@code requestTimeout} of the replica.
  */
 public final class SharedMap {
+    /** The largest number of keys that one call of {@link #keys} returns. */
+    public static final int KEYS_MAX = 1_000;
+
     private final CoordinationClient client;
     private final String name;
 
@@ -34,6 +40,63 @@ public final class SharedMap {
                 .setEntry(EntryQuery.newBuilder().setMap(name).setKey(key))
                 .build();
         return client.query(query).thenApply(reply -> entry(reply.getEntry()));
+    }
+
+    /** Returns the number of keys, like {@code count("")}. */
+    public CompletableFuture<Integer> count() {
+        return count("");
+    }
+
+    /**
+     * Returns the number of keys with this prefix. Fails with {@link ConsensusException.NotSupported} if a member of an
+     * older build answers.
+     */
+    public CompletableFuture<Integer> count(String prefix) {
+        return queryKeys(CoordinationQuery.newBuilder().setKeyCount(keysOf(prefix)))
+                .thenApply(CoordinationReply::getKeyCount);
+    }
+
+    /**
+     * Returns the first keys with this prefix, in the order of {@link String#compareTo}; {@code ""} matches all keys. If
+     * the list has {@code limit} keys, there may be more: continue with {@link #keysAfter}. Fails with {@link
+     * ConsensusException.NotSupported} if a member of an older build answers.
+     *
+     * @throws IllegalArgumentException if the limit is not between 1 and {@link #KEYS_MAX}
+     */
+    public CompletableFuture<List<String>> keys(String prefix, int limit) {
+        return page(keysOf(prefix), limit);
+    }
+
+    /**
+     * Returns the next keys like {@link #keys}: those that are larger than {@code after}, which need not exist. Each page
+     * is linearizable on its own. Together, the pages contain each key at most once, and every key that existed all the
+     * time.
+     */
+    public CompletableFuture<List<String>> keysAfter(String prefix, String after, int limit) {
+        return page(keysOf(prefix).setAfter(after), limit);
+    }
+
+    private KeysQuery.Builder keysOf(String prefix) {
+        return KeysQuery.newBuilder().setMap(name).setPrefix(prefix);
+    }
+
+    private CompletableFuture<List<String>> page(KeysQuery.Builder keys, int limit) {
+        if (limit < 1 || limit > KEYS_MAX) {
+            throw new IllegalArgumentException(
+                    "the limit must be between 1 and " + KEYS_MAX + ", not " + limit + "; keysAfter returns more keys");
+        }
+        return queryKeys(CoordinationQuery.newBuilder().setKeys(keys.setLimit(limit)))
+                .thenApply(reply -> List.copyOf(reply.getKeys().getKeysList()));
+    }
+
+    private CompletableFuture<CoordinationReply> queryKeys(CoordinationQuery.Builder query) {
+        return client.query(query.build()).thenApply(reply -> {
+            if (!reply.hasKeys() && !reply.hasKeyCount()) {
+                throw new ConsensusException.NotSupported("cannot list or count the keys of '" + name
+                        + "': the member that answered has an older build; upgrade all members");
+            }
+            return reply;
+        });
     }
 
     /** Writes the entry and returns its new version. */
@@ -65,16 +128,12 @@ public final class SharedMap {
 
     /** Reports the changes of this key when this replica applies them. Close the returned object to stop. */
     public AutoCloseable watch(String key, MapWatcher watcher) {
-        return watch(key::equals, watcher);
+        return client.watchers().map(name, key, key::equals, watcher)::run;
     }
 
     /** Reports the changes of all keys with this prefix; {@code ""} matches all keys. */
     public AutoCloseable watchPrefix(String prefix, MapWatcher watcher) {
-        return watch(key -> key.startsWith(prefix), watcher);
-    }
-
-    private AutoCloseable watch(Predicate<String> keys, MapWatcher watcher) {
-        return client.watchers().map(name, keys, watcher)::run;
+        return client.watchers().map(name, prefix, key -> key.startsWith(prefix), watcher)::run;
     }
 
     private ChangeEntry.Builder entryOf(String key) {

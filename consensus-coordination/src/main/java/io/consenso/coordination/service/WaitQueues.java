@@ -57,6 +57,7 @@ final class WaitQueues {
         WaitQueue entered = queues.computeIfAbsent(key, unknown -> newQueue(unknown.kind(), enter.getCapacity()));
         QueuedRequest request = new QueuedRequest(id, enter.getOwner(), enter.getPermits(), QueuedRequest.WAITING);
         entered.enter(request);
+        observer.entered(request);
         hold(key, id, enter.getTtlMillis(), heardAt);
         changed(key, entered, () -> {});
         return entered.find(id).orElse(request);
@@ -105,7 +106,7 @@ final class WaitQueues {
         WaitQueue queue = queues.get(key);
         Optional<QueuedRequest> left = queue == null ? Optional.empty() : queue.find(request);
         if (queue != null && left.isPresent()) {
-            changed(key, queue, () -> remove(key, queue, request));
+            changed(key, queue, () -> remove(key, queue, request).ifPresent(observer::left));
         }
         return left;
     }
@@ -125,8 +126,7 @@ final class WaitQueues {
                     key,
                     queue,
                     () -> holder.requests(key)
-                            .forEach(request ->
-                                    remove(key, queue, request).ifPresent(removed -> observer.expired(key, removed))));
+                            .forEach(request -> remove(key, queue, request).ifPresent(observer::expired)));
         }
     }
 
@@ -145,7 +145,7 @@ final class WaitQueues {
     private void changed(QueueKey key, WaitQueue queue, Runnable change) {
         Optional<QueuedRequest> before = queue.first();
         change.run();
-        queue.advance().forEach(settled -> observer.settled(key, settled));
+        queue.advance().forEach(observer::settled);
         if (!queue.first().equals(before)) {
             observer.firstChanged(key);
         }
@@ -173,6 +173,26 @@ final class WaitQueues {
             }
         }
         queues.put(key, queue);
+    }
+
+    Optional<QueuedRequest> find(QueueKey key, RequestId request) {
+        return Optional.ofNullable(queues.get(key)).flatMap(queue -> queue.find(request));
+    }
+
+    /** Returns the oldest granted request of the queue. */
+    Optional<QueuedRequest> first(QueueKey key) {
+        return Optional.ofNullable(queues.get(key)).flatMap(WaitQueue::first);
+    }
+
+    /** Returns all requests of the client. */
+    List<QueuedRequest> requestsOf(long client) {
+        LeaseHolder holder = holders.get(client);
+        if (holder == null) {
+            return List.of();
+        }
+        return holder.queues().stream()
+                .flatMap(key -> holder.requests(key).stream().flatMap(id -> find(key, id).stream()))
+                .toList();
     }
 
     void forEachHolder(Consumer<LeaseHolder> action) {

@@ -3,40 +3,91 @@
 package io.consenso.coordination.service;
 
 import io.consenso.coordination.ApplicationCalls;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The watchers of maps and leader latches. Any thread may add one. They are called on the client's lane. */
 final class Watchers {
     private final Map<String, List<MapWatch>> maps = new ConcurrentHashMap<>();
-    private final Map<QueueKey, List<Runnable>> firsts = new ConcurrentHashMap<>();
+    private final Map<QueueKey, List<Runnable>> firsts = new ConcurrentSkipListMap<>();
+    private final AtomicLong mapWatchersAdded = new AtomicLong();
+    private final Runnable queueAdded;
 
-    private record MapWatch(Predicate<String> keys, MapWatcher watcher) {}
+    /** @param prefix all keys that match begin with it */
+    private record MapWatch(String prefix, Predicate<String> keys, MapWatcher watcher) {}
 
-    /** Adds a watcher. Run the result to remove it. */
-    Runnable map(String map, Predicate<String> keys, MapWatcher watcher) {
-        MapWatch watch = new MapWatch(keys, watcher);
-        List<MapWatch> all = maps.computeIfAbsent(map, unknown -> new CopyOnWriteArrayList<>());
-        all.add(watch);
-        return () -> all.remove(watch);
+    /** @param queueAdded called after a watcher of a queue was added */
+    Watchers(Runnable queueAdded) {
+        this.queueAdded = queueAdded;
+    }
+
+    /** Adds a watcher for keys that match and have the prefix. Run the result to remove it. */
+    Runnable map(String map, String prefix, Predicate<String> keys, MapWatcher watcher) {
+        Runnable remove = add(maps, map, new MapWatch(prefix, keys, watcher));
+        mapWatchersAdded.incrementAndGet();
+        return remove;
     }
 
     /** Adds a watcher for the first granted request of a queue. Run the result to remove it. */
     Runnable first(QueueKey queue, Runnable look) {
-        List<Runnable> all = firsts.computeIfAbsent(queue, unknown -> new CopyOnWriteArrayList<>());
-        all.add(look);
-        return () -> all.remove(look);
+        Runnable remove = add(firsts, queue, look);
+        queueAdded.run();
+        return remove;
+    }
+
+    private static <K, W> Runnable add(Map<K, List<W>> all, K key, W watch) {
+        all.merge(
+                key,
+                List.of(watch),
+                (before, added) ->
+                        Stream.concat(before.stream(), added.stream()).toList());
+        return () -> all.computeIfPresent(key, (same, before) -> {
+            List<W> rest = before.stream().filter(other -> !other.equals(watch)).toList();
+            return rest.isEmpty() ? null : rest;
+        });
     }
 
     boolean isWatched(String map) {
-        return !maps.getOrDefault(map, List.of()).isEmpty();
+        return maps.containsKey(map);
     }
 
     boolean isWatched(QueueKey queue) {
-        return !firsts.getOrDefault(queue, List.of()).isEmpty();
+        return firsts.containsKey(queue);
+    }
+
+    /** Returns the watched queues, as a copy. */
+    Set<QueueKey> queues() {
+        return new LinkedHashSet<>(firsts.keySet());
+    }
+
+    /** Returns how many watchers of maps were ever added. A later call of {@link #commonPrefixes} covers them. */
+    long mapWatchersAdded() {
+        return mapWatchersAdded.get();
+    }
+
+    /** Returns for each watched map a prefix of all its watched keys. */
+    Map<String, String> commonPrefixes() {
+        Map<String, String> prefixes = new TreeMap<>();
+        maps.forEach((map, all) -> prefixes.put(
+                map, all.stream().map(MapWatch::prefix).reduce(all.get(0).prefix(), Watchers::commonPrefix)));
+        return prefixes;
+    }
+
+    /** UTF-8 cannot encode half of a surrogate pair, so the result does not end with one. */
+    private static String commonPrefix(String one, String other) {
+        int length = 0;
+        while (length < Math.min(one.length(), other.length()) && one.charAt(length) == other.charAt(length)) {
+            length++;
+        }
+        return one.substring(0, length > 0 && Character.isHighSurrogate(one.charAt(length - 1)) ? length - 1 : length);
     }
 
     void changed(String map, MapChange change) {

@@ -444,6 +444,31 @@ class CoordinationClientTest {
         }
     }
 
+    @Test
+    void aProcessThatOftenMissesEventsExpiresASilentClient() {
+        try (OneLog log = new OneLog()) {
+            Coordination client = log.open("a");
+            log.run(() -> log.jumpOver(Commands.enter(7, QueueKind.LOCK, "x", 1, 1, 1)));
+            CompletableFuture<Grant> waits = log.ask(() -> client.lock("x").acquire(LONG));
+            for (int i = 0; i < 10; i++) {
+                log.runLeases(0.1);
+                log.run(() -> log.jumpOver(Commands.add("counter", 1)));
+            }
+            assertThat(waits).isCompleted();
+        }
+    }
+
+    @Test
+    void aClientThatWentWhileEventsWereMissedIsExpiredOnlyOnce() {
+        try (OneLog log = new OneLog()) {
+            log.open("a");
+            log.run(() -> log.jumpOver(Commands.enter(7, QueueKind.LOCK, "x", 1, 1, 1)));
+            log.run(() -> log.jumpOver(Commands.leave(7, QueueKind.LOCK, "x", 1)));
+            log.runLeases(10);
+            assertThat(log.proposals).isEqualTo(1);
+        }
+    }
+
     /** All parties arrived, but the answer did not arrive before the deadline. */
     @Test
     void aPartyThatPassedABarrierSucceedsAfterItsDeadline() {

@@ -43,12 +43,12 @@ class CoordinationMachineTest {
         }
 
         @Override
-        public void settled(QueueKey queue, QueuedRequest queued) {
+        public void settled(QueuedRequest queued) {
             events.add("settled " + queued.id().number());
         }
 
         @Override
-        public void expired(QueueKey queue, QueuedRequest queued) {
+        public void expired(QueuedRequest queued) {
             events.add("taken " + queued.id().number());
         }
     }

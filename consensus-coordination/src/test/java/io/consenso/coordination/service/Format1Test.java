@@ -16,6 +16,7 @@ import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.LeaseHolderState;
 import io.consenso.coordination.service.proto.LoggedCommand;
 import io.consenso.coordination.service.proto.QueueKind;
@@ -157,11 +158,14 @@ class Format1Test {
     @Test
     void remoteCopiesReceiveCommandsAgainAfterTheFirstNewOne() throws IOException {
         CoordinationMachine machine = restored(withHeldLock());
-        assertThat(changes(machine, 500).getIsIndexUnknown()).isTrue();
+        assertThat(changes(machine, 500).hasSnapshot()).isTrue();
+        assertThat(machine.events(EventsQuery.getDefaultInstance()).getIsIndexUnknown())
+                .isTrue();
         machine.apply(command(501, 1_000, Commands.keepAlive(101)));
         machine.apply(command(502, 1_000, Commands.keepAlive(101)));
         assertThat(changes(machine, 500).hasSnapshot()).isTrue();
-        assertThat(changes(machine, 500).getIsIndexUnknown()).isFalse();
+        assertThat(machine.events(EventsQuery.getDefaultInstance()).getIsIndexUnknown())
+                .isFalse();
         assertThat(changes(machine, 501).getCommandsList())
                 .extracting(LoggedCommand::getIndex)
                 .containsExactly(502L);

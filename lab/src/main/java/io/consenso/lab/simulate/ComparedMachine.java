@@ -22,12 +22,17 @@ final class ComparedMachine implements StateMachine {
     final CoordinationMachine machine = new CoordinationMachine();
     private final Map<Long, Integer> states;
     private final Guarantees guarantees;
+    private final boolean isOlderBuild;
     private long index;
 
-    /** @param states the checksum of the state before each compared entry; all replicas share this map */
-    ComparedMachine(Map<Long, Integer> states, Guarantees guarantees) {
+    /**
+     * @param states the checksum of the state before each compared entry; all replicas share this map
+     * @param isOlderBuild whether it answers only the {@link ReleasedQueries}
+     */
+    ComparedMachine(Map<Long, Integer> states, Guarantees guarantees, boolean isOlderBuild) {
         this.states = states;
         this.guarantees = guarantees;
+        this.isOlderBuild = isOlderBuild;
     }
 
     @Override
@@ -60,7 +65,7 @@ final class ComparedMachine implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
-        return machine.query(query);
+        return machine.query(isOlderBuild ? ReleasedQueries.knownPart(query) : query);
     }
 
     @Override

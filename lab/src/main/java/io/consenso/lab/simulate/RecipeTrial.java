@@ -57,7 +57,8 @@ final class RecipeTrial {
     private final Simulation simulation;
     private final SimulatedCluster<ComparedMachine> cluster;
     private final boolean isBusy;
-    private final boolean hasRemote;
+    private final int remotes;
+    private final boolean hasOlderBuilds;
     private final Guarantees guarantees;
     private final Map<Long, Integer> states = new HashMap<>();
     private final Map<PeerId, UserProcess> processes = new LinkedHashMap<>();
@@ -66,7 +67,8 @@ final class RecipeTrial {
         this.simulation = simulation;
         ReplicaOptions options = options(random);
         isBusy = random.nextInt(3) == 0;
-        hasRemote = !isBusy && random.nextBoolean();
+        remotes = isBusy || random.nextInt(3) == 0 ? 0 : 1 + 2 * random.nextInt(2);
+        hasOlderBuilds = remotes > 0 && random.nextInt(3) == 0;
         guarantees = new Guarantees(simulation, isBusy);
         cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, this::machine)
                 .options(
@@ -101,8 +103,10 @@ final class RecipeTrial {
     }
 
     private ComparedMachine machine(PeerId peer) {
-        ComparedMachine machine = new ComparedMachine(states, guarantees);
         SimulatedNode node = simulation.node(peer);
+        boolean isOlderBuild = hasOlderBuilds
+                && simulation.random("build/" + peer + node.incarnations()).nextBoolean();
+        ComparedMachine machine = new ComparedMachine(states, guarantees, isOlderBuild);
         begin(node, node.incarnations(), machine.machine);
         return machine;
     }
@@ -125,11 +129,11 @@ final class RecipeTrial {
         });
     }
 
-    /** In a third of the runs, the users of the first process do not use its replica, but a remote client. */
+    /** In almost half of the runs, the users of one process or of all do not use its replica, but a remote client. */
     private Function<CoordinationOptions, Coordination> opening(
             SimulatedNode node, Replica replica, CoordinationMachine machine) {
         Host host = node.host();
-        if (!hasRemote || !node.peer().equals(cluster.peer(1))) {
+        if (cluster.peers().indexOf(node.peer()) >= remotes) {
             return options -> Coordination.on(replica, machine, options, host);
         }
         Client remote = Client.open(

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -226,6 +227,8 @@ final class UserProcess {
             case 16, 17, 18, 19, 20 -> take("semaphore", 1 + random.nextInt(Guarantees.PERMITS));
             case 21, 22, 23 -> take("readWriteLock", 1);
             case 24, 25 -> take("readWriteLock", Guarantees.ALL_READERS);
+            case 26, 27 -> watchOwnChange("key" + random.nextInt(3));
+            case 28 -> listKeys();
             default -> take("lock" + name, 1);
         }
     }
@@ -306,6 +309,53 @@ final class UserProcess {
             });
         });
         then("get and compareAndSet", CHANGE.multipliedBy(2), replaced, version -> {});
+    }
+
+    /** Checks that a new watcher is told of a change that follows at once. */
+    private void watchOwnChange(String key) {
+        Coordination client = client();
+        SharedMap map = client.map("watched");
+        Bytes value = Bytes.ofLong(random.nextLong());
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        AutoCloseable watch = map.watch(key, new MapWatcher() {
+            @Override
+            public void onChange(MapChange change) {
+                if (change.value().equals(Optional.of(value))) {
+                    told.complete(null);
+                }
+            }
+
+            @Override
+            public void onMissedChanges() {
+                told.complete(null);
+            }
+        });
+        CompletableFuture<Void> unused = told.thenRun(() -> close(watch));
+        then("put", map.put(key, value), version -> {
+            if (clients.contains(client)) {
+                guarantees.call(this, "a new watcher", Duration.ZERO, told);
+            }
+        });
+    }
+
+    private static void close(AutoCloseable watch) {
+        try {
+            watch.close();
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** No user removes a key, so each list contains the keys that any user has seen before. */
+    private void listKeys() {
+        List<String> seen = Stream.of("key0", "key1", "key2")
+                .filter(key -> guarantees.latestValue(key) > 0)
+                .toList();
+        then("keys", client().map("map").keys("key", 3), keys -> {
+            if (!keys.containsAll(seen)) {
+                guarantees.find("the keys were " + keys + " after " + seen);
+            }
+        });
     }
 
     private <T> void then(String call, CompletableFuture<T> answer, Consumer<T> check) {

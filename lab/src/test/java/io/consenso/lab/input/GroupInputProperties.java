@@ -16,6 +16,10 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.coordination.service.CoordinationMachine;
+import io.consenso.coordination.service.proto.ChangesQuery;
+import io.consenso.coordination.service.proto.CoordinationQuery;
+import io.consenso.coordination.service.proto.EventsQuery;
+import io.consenso.coordination.service.proto.KeysQuery;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
@@ -33,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -133,7 +138,7 @@ class GroupInputProperties {
                 machine.apply(new Command(index[0], 0, index[0], 0, 1, Bytes.wrap(bytes)));
             });
             AnyInput.check(
-                    AnyInput.bytes(random, commands),
+                    AnyInput.bytes(random, random.nextBoolean() ? commands : coordinationQueries(index[0])),
                     0,
                     IllegalArgumentException.class,
                     bytes -> machine.query(Bytes.wrap(bytes)));
@@ -145,6 +150,22 @@ class GroupInputProperties {
                     IOException.class,
                     bytes -> new CoordinationMachine().restore(new ByteArrayInputStream(bytes)));
         }
+    }
+
+    private static List<byte[]> coordinationQueries(long index) {
+        KeysQuery.Builder keys = KeysQuery.newBuilder().setMap("map").setPrefix("k");
+        EventsQuery.Builder events = EventsQuery.newBuilder()
+                .setAfter(index - 1)
+                .putPrefixes("map", "k")
+                .addLatches("latch");
+        return Stream.of(
+                        CoordinationQuery.newBuilder().setKeyCount(keys),
+                        CoordinationQuery.newBuilder()
+                                .setKeys(keys.setAfter("k").setLimit(5)),
+                        CoordinationQuery.newBuilder()
+                                .setChanges(ChangesQuery.newBuilder().setEvents(events)))
+                .map(query -> query.build().toByteArray())
+                .toList();
     }
 
     private RecordedGroup start(Protocol protocol) throws IOException {

@@ -111,11 +111,23 @@ class CoordinationMutantTest {
                     "waiting.values().iterator().next()",
                     "waiting.values().stream().reduce((one, other) -> other).orElseThrow()"),
             mutant(
-                    "snapshot-forgets-the-feed",
-                    "A replica that restored a snapshot emits the same events as the others.",
-                    "CommandFeed",
-                    "isStarted = wasStarted;",
-                    "isStarted = false;"),
+                    "gap-in-the-events-not-noticed",
+                    "A remote client receives each event, or the state.",
+                    "RecentEvents",
+                    "query.hasAfter() && query.getAfter() >= completeAfter",
+                    "query.hasAfter()"),
+            mutant(
+                    "answer-from-before-the-watcher-used",
+                    "A new watcher of a remote client receives the next change.",
+                    "RemoteState",
+                    "events.getSkipsEntries() &&",
+                    "false &&"),
+            mutant(
+                    "leases-missing-from-the-state",
+                    "Remote clients expire a client that died before they began.",
+                    "RecentEvents",
+                    "state.forEachHolder(holder ->",
+                    "List.<LeaseHolder>of().forEach(holder ->"),
             mutant(
                     "reads-served-by-any-replica",
                     "A read sees every write that was completed before the call.",
