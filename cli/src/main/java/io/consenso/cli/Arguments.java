@@ -51,14 +51,18 @@ public final class Arguments {
     private static void fixHelpOptions(CommandLine line) {
         CommandSpec command = line.getCommandSpec();
         if (command.mixinStandardHelpOptions()) {
-            command.mixinStandardHelpOptions(false)
-                    .addOption(helpOption())
-                    .addOption(OptionSpec.builder("-V", "--version")
-                            .versionHelp(true)
-                            .description("Prints version information.")
-                            .build());
+            addVersion(command.mixinStandardHelpOptions(false).addOption(helpOption()));
         }
         line.getSubcommands().values().forEach(Arguments::fixHelpOptions);
+    }
+
+    static void addVersion(CommandSpec command) {
+        String version = Arguments.class.getPackage().getImplementationVersion();
+        command.version("Consenso " + (version == null ? "of an unknown version" : version))
+                .addOption(OptionSpec.builder("-V", "--version")
+                        .versionHelp(true)
+                        .description("Prints version information.")
+                        .build());
     }
 
     static OptionSpec helpOption() {

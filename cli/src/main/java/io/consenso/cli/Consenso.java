@@ -80,6 +80,7 @@ public final class Consenso {
     static CommandLine commandLine(Map<String, String> environment) {
         CommandLine line = new CommandLine(new Consenso());
         addHelp(line);
+        Arguments.addVersion(line.getCommandSpec());
         line.getSubcommands().values().forEach(Consenso::addHelp);
         Arguments.configure(line, TimeUnit.SECONDS);
         // This command of picocli takes no values, and its help consists of variables.

@@ -110,7 +110,11 @@ public class LocalProcess {
     /** Sends a signal such as {@code -STOP}, as {@code kill} does. */
     public final void signal(String name) throws IOException, InterruptedException {
         String pid = Long.toString(process().pid());
-        int exit = new ProcessBuilder("kill", name, pid).inheritIO().start().waitFor();
+        // Small systems have kill only in the shell.
+        int exit = new ProcessBuilder("/bin/sh", "-c", "kill \"$@\"", "sh", name, pid)
+                .inheritIO()
+                .start()
+                .waitFor();
         if (exit != 0) {
             throw new IOException("kill " + name + " of " + id + " failed with exit code " + exit);
         }

@@ -19,6 +19,9 @@ final class LocalNode extends LocalProcess {
     private static final String ERROR_PREFIX = "kv: ";
     private static final int INFO_MILLIS = 500;
 
+    /** The script that has started this JVM. */
+    private static final String PROGRAM = System.getProperty("consenso.command", "kv");
+
     private final int port;
     private final List<String> arguments;
     private volatile Fault fault = Fault.NONE;
@@ -61,8 +64,15 @@ final class LocalNode extends LocalProcess {
         if (fault != Fault.KILLED && ended.equals(process())) {
             fault = Fault.KILLED;
             System.err.println(ERROR_PREFIX + ending());
-            System.err.println("    start it again: examples/kv " + String.join(" ", arguments));
+            System.err.println("    start it again: " + commandLine(PROGRAM, arguments));
         }
+    }
+
+    /** Returns the command as a shell reads it. */
+    static String commandLine(String program, List<String> arguments) {
+        return Stream.concat(Stream.of(program), arguments.stream())
+                .map(word -> word.matches("[\\w./:,=@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 
     /** Replaces the current fault. */

@@ -4,7 +4,9 @@ package io.consenso.examples.kv;
 
 import io.consenso.cli.Arguments;
 import io.consenso.examples.Protocol;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,6 +55,7 @@ final class UpCommand implements Callable<Integer> {
         data = data == null ? defaultData(protocol) : data;
         List<String> options = maxMemory == null ? List.of() : List.of("--maxmemory=" + maxMemory);
         LocalGroup group = new LocalGroup(protocol, nodes, port, data, options);
+        requireWritable(data);
         Runtime.getRuntime().addShutdownHook(new Thread(group::stop, "stop"));
         group.start();
         String leader = awaitLeader(group);
@@ -62,6 +66,9 @@ final class UpCommand implements Callable<Integer> {
             System.out.println("  redis-cli -p " + node.port() + "    # node " + node.id() + ", pid "
                     + node.process().pid() + ", log in " + node.log());
         }
+        if (!isInstalled("redis-cli")) {
+            System.out.println("redis-cli is not installed; Debian has it in redis-tools. Any Redis client works.");
+        }
         System.out.println("Watch it, and kill its leader, at " + page);
         System.out.println("Press Ctrl-C to stop it. The data stays in " + data + ".");
         new CountDownLatch(1).await();
@@ -71,6 +78,22 @@ final class UpCommand implements Callable<Integer> {
     /** Returns the default directory. Each engine has its own, because it cannot read the data of the other. */
     static Path defaultData(Protocol protocol) {
         return Path.of("data", protocol == Protocol.RAFT ? "kv" : "kv-" + protocol.word());
+    }
+
+    /** Checks the nearest directory that exists, so that a refused start creates nothing. */
+    private static void requireWritable(Path data) throws IOException {
+        Path existing = data.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isWritable(existing)) {
+            throw new IOException("cannot write to " + existing + "; choose another directory with --data");
+        }
+    }
+
+    private static boolean isInstalled(String program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .anyMatch(directory -> new File(directory, program).canExecute());
     }
 
     private String awaitLeader(LocalGroup group) throws IOException, InterruptedException {

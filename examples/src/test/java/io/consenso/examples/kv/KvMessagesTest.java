@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,12 @@ class KvMessagesTest {
             return;
         }
         throw new AssertionError("a file was taken for a directory");
+    }
+
+    @Test
+    void aHintCanBePastedIntoAShell() {
+        assertThat(LocalNode.commandLine("my tools/kv", List.of("node", "--peers=a=h:1,b=h:2", "--data=Ann's $disk")))
+                .isEqualTo("'my tools/kv' node --peers=a=h:1,b=h:2 '--data=Ann'\\''s $disk'");
     }
 
     @Test
