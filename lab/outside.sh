@@ -18,10 +18,9 @@ copy_block() {
 local_repository() {
   local version pom module name folder
   version=$(property revision)
-  for pom in "$root"/{.,bom,consensus-*,integrations/*}/.flattened-pom.xml; do
+  for pom in "$root"/{bom,consensus-*,integrations/*}/.flattened-pom.xml; do
     module=${pom%/*}
     name=${module##*/}
-    [[ $name != . ]] || name=parent
     name=consensus-${name#consensus-}
     folder=$1/repository/io/consenso/$name/$version
     mkdir -p "$folder"
@@ -43,4 +42,60 @@ local_repository() {
 </settings>
 END
   maven=("$root/mvnw" -B -gs "$1/settings.xml" -Dmaven.repo.local="$1/repository")
+}
+
+# supported NAME oldest|newest: prints a version from the table of docs/getting-started.md.
+supported() {
+  awk -F ' *[|] *' -v name="$1" -v title="$2" '
+    $3 == "oldest" { for (i = 3; i < NF; i++) if ($i == title) column = i }
+    column && $2 == name { print $column; found = 1; exit }
+    END { if (!found) { print "docs/getting-started.md has no " title " version of " name >"/dev/stderr"; exit 1 } }' \
+    "$root/docs/getting-started.md"
+}
+
+# from_conda NAME=VERSION: installs a package of conda-forge into lab/target/tools, once, and prints its directory.
+from_conda() {
+  local prefix=$root/lab/target/tools/${1/=/-}
+  if [[ ! -f $prefix/installed ]]; then
+    command -v micromamba >/dev/null || { echo "needs $1; install it, or micromamba" >&2; return 1; }
+    rm -rf "$prefix"
+    micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$1" </dev/null >&2 || return 1
+    touch "$prefix/installed"
+  fi
+  echo "$prefix"
+}
+
+# jdk MAJOR: prints the home of such a JDK. Takes it from conda-forge if none is installed.
+jdk() {
+  local home
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    if [[ -x $home/bin/javac ]] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
+      echo "$home"
+      return
+    fi
+  done
+  home=$(from_conda "openjdk=$1") && echo "$home/lib/jvm"
+}
+
+# release_in DIRECTORY: prints the absolute path of a directory that ./release has written.
+release_in() {
+  [[ -d $1/repository/io/consenso/consensus-bom ]] || { echo "$1 has no release; run ./release" >&2; return 1; }
+  (cd "$1" && pwd)
+}
+
+released_version() {
+  ls "$1/repository/io/consenso/consensus-bom"
+}
+
+# free_ports OFFSET...: prints a port such that no socket has it plus one of the offsets, which are below 11,000.
+free_ports() {
+  local first offset
+  while true; do
+    first=$((10000 + RANDOM % 9000))
+    for offset in "$@"; do
+      ! grep -qs ":$(printf %04X $((first + offset))) " /proc/net/tcp{,6} || continue 2
+    done
+    echo $first
+    return
+  done
 }
