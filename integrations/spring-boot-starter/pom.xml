@@ -117,6 +117,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The compiler warns if it cannot read the annotations of Actuator's Health. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

@@ -7,15 +7,18 @@ import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.CoordinationOptions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
@@ -33,6 +36,12 @@ public final class ConsensoAutoConfiguration {
     static GroupBeans consensoGroupBeans(ConfigurableApplicationContext context) {
         PropertyNames.check(context.getEnvironment());
         return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), context.getEnvironment());
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor consensoEmptySections() {
+        return EmptySections::new;
     }
 
     @Bean(GroupBeans.GROUPS)

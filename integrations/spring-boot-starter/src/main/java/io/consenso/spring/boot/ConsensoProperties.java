@@ -157,11 +157,6 @@ record ConsensoProperties(
      * @param bundle Name of the SSL bundle that encrypts and authenticates all connections.
      * @param anonymousClients Whether members accept remote clients that have no certificate.
      */
-    public record Tls(
-            @Nullable String bundle, @DefaultValue("false") boolean anonymousClients) {
-        /** Lets Boot convert the variable CONSENSO_TLS of the consenso command, which would otherwise fail the binding. */
-        public static Tls of(String ignored) {
-            return new Tls(null, false);
-        }
-    }
+    record Tls(
+            @Nullable String bundle, @DefaultValue("false") boolean anonymousClients) {}
 }

@@ -17,6 +17,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Storage;
+import io.consenso.spi.Surroundings;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.storage.rocksdb.UnusableStorageException;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -53,6 +55,7 @@ final class MemberGroups implements Groups {
     /** The groups that were not formed when they started, and have not been ready since. */
     private final Set<String> forming = ConcurrentHashMap.newKeySet();
 
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private volatile boolean hadFormedGroup;
 
     /** Checks all properties before it opens anything. */
@@ -206,6 +209,14 @@ final class MemberGroups implements Groups {
         return autopilot.replica();
     }
 
+    /** The threads of the library are daemons, so a member without a web server would end right after its start. */
+    @Override
+    public void started() {
+        Thread keepAlive = Surroundings.library().newThread("consenso-keep-alive", closed::join);
+        keepAlive.setDaemon(false);
+        keepAlive.start();
+    }
+
     @Override
     public Node node() {
         return node;
@@ -234,6 +245,7 @@ final class MemberGroups implements Groups {
 
     @Override
     public void close() {
+        closed.complete(true);
         Duration leaving = autopilots.isEmpty() ? Duration.ZERO : steering.leaveTimeout();
         Shutdown.close(
                 autopilots, this::closeNode, leaving.plus(settings.properties().shutdownTimeout()));

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -51,12 +52,22 @@ final class PropertyNames {
             if (source instanceof IterableConfigurationPropertySource names) {
                 names.stream()
                         .filter(PREFIX::isAncestorOf)
+                        .filter(name -> !isEmptySection(name, names, known))
                         .forEach(name -> fault(withoutIndex(name), names, known).ifPresent(faults::add));
             }
         }
         if (!faults.isEmpty()) {
             throw new StartFailure(String.join("\n", faults), "Correct or remove these keys.");
         }
+    }
+
+    /** YAML has an empty value for a section whose keys are commented out. */
+    private static boolean isEmptySection(
+            ConfigurationPropertyName name, ConfigurationPropertySource source, List<String> known) {
+        ConfigurationProperty property = source.getConfigurationProperty(name);
+        return property != null
+                && "".equals(property.getValue())
+                && known.stream().anyMatch(key -> key.startsWith(name + "."));
     }
 
     private static ConfigurationPropertyName withoutIndex(ConfigurationPropertyName name) {
