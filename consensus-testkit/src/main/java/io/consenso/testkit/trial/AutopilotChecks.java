@@ -15,6 +15,7 @@ import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,7 @@ final class AutopilotChecks {
     private final RandomGenerator random;
     private final Duration interval;
     private final boolean losesVolumes;
+    private final boolean isSlow;
     private final WantedLists lists;
     private final FoundingCheck founding;
     private final SteeringCheck steering;
@@ -57,7 +59,8 @@ final class AutopilotChecks {
         cluster = group.cluster();
         simulation = cluster.simulation();
         random = simulation.random("autopilot");
-        interval = environment.isSlow()
+        isSlow = environment.isSlow();
+        interval = isSlow
                 ? Duration.ofMillis(500).plus(environment.links().delayMin())
                 : Duration.ofMillis(INTERVAL_MILLIS.get(random.nextInt(INTERVAL_MILLIS.size())));
         lists = new WantedLists(cluster, interval);
@@ -136,11 +139,48 @@ final class AutopilotChecks {
      */
     boolean reachesWantedMembers() {
         faults.stop();
-        return reaches(random.nextBoolean() ? lists.wanted() : lists.draw()) && reaches(new TreeSet<>(cluster.peers()));
+        Set<PeerId> all = new TreeSet<>(cluster.peers());
+        return reaches(random.nextBoolean() ? lists.wanted() : lists.draw())
+                && reaches(all)
+                && (!mayShrinkInTime() || (shrinksWhileAMemberIsDown() && reaches(all)));
+    }
+
+    /** Elsewhere, the removals may take longer than the processes wait, or a witness may keep a leader from its election. */
+    private boolean mayShrinkInTime() {
+        return cluster.peers().size() > 3
+                && cluster.peersWithData().equals(cluster.peers())
+                && interval.compareTo(group.timeouts(1).dividedBy(5)) >= 0
+                && !isSlow;
+    }
+
+    /** Three nodes stay, of which one is down. The others are closed at once, and must not take the majority with them. */
+    private boolean shrinksWhileAMemberIsDown() {
+        List<PeerId> kept = new ArrayList<>(cluster.peers());
+        while (kept.size() > 3) {
+            kept.remove(random.nextInt(kept.size()));
+        }
+        PeerId down = kept.get(random.nextInt(kept.size()));
+        count("runs that shrink while a member is down");
+        cluster.node(down).kill();
+        if (!pass(group.timeouts(5))) {
+            return false;
+        }
+        lists.agreeOn(new TreeSet<>(kept));
+        operator.stopUnwanted();
+        if (!await(() -> !operator.isClosing(), interval.multipliedBy(50))) {
+            return false;
+        }
+        Set<PeerId> voters = steering.committed().orElseThrow().voters();
+        require(
+                voters.equals(lists.wanted()),
+                "the unwanted members have stopped, but the voters are still " + voters);
+        cluster.restart(down);
+        return true;
     }
 
     private boolean reaches(Set<PeerId> wanted) {
         lists.agreeOn(wanted);
+        operator.startWanted();
         Duration patience = interval.multipliedBy(40).plus(group.timeouts(5));
         long deadline = simulation.now()
                 + patience.multipliedBy(6)

@@ -47,15 +47,33 @@ final class ProcessOperator {
 
     /** Runs exactly the wanted processes from now on, as a StatefulSet does. */
     void followList(Duration interval) {
+        recalled.forEach(this::start);
+        startWanted();
+        stopUnneeded();
+        simulation.after(interval, () -> followList(interval));
+    }
+
+    void startWanted() {
+        wanted.get().forEach(this::start);
+    }
+
+    /** Closes the unwanted processes, also those that an advice has asked for. Each ends when that has returned. */
+    void stopUnwanted() {
+        recalled.clear();
+        stopUnneeded();
+    }
+
+    boolean isClosing() {
+        return !closing.isEmpty();
+    }
+
+    private void stopUnneeded() {
         for (SimulatedNode node : cluster.nodes()) {
             PeerId peer = node.peer();
-            if (wanted.get().contains(peer) || recalled.contains(peer)) {
-                start(peer);
-            } else if (node.isUp() && closing.add(peer)) {
+            if (!wanted.get().contains(peer) && !recalled.contains(peer) && node.isUp() && closing.add(peer)) {
                 stop(node);
             }
         }
-        simulation.after(interval, () -> followList(interval));
     }
 
     private void start(PeerId peer) {

@@ -255,8 +255,7 @@ final class AutopilotMutants {
                                 "Members that are about to stop are removed if the majority depends on it.",
                                 "Steering",
                                 "steps.addAll(removeHealthy(urgent()));",
-                                "")
-                        .foundBy(LEAVING + "shrinksWhileAWantedMemberIsDown"),
+                                ""),
                 mutant(
                                 "shrinks-to-a-minority",
                                 "Healthy members leave early only if a majority of the wanted ones stays.",

@@ -51,6 +51,7 @@ class AutopilotTrialTest {
         assertThat(report.effects())
                 .containsKeys("volumes lost", "all volumes lost at once", "faults during the founding")
                 .containsKeys("unwanted processes stopped", "runs with founding switched off")
+                .containsKey("runs that shrink while a member is down")
                 .containsKeys("runs that end without a majority", "runs that end with an allowed second group");
     }
 }
