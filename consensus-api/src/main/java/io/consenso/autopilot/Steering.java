@@ -168,14 +168,28 @@ final class Steering {
     /** The group tolerates at least as many failures without these members. */
     private List<Step> removeUseless() {
         List<PeerId> all = among(members.members().keySet(), this::mayLeave);
+        List<PeerId> failed = among(all, peer -> !wanted.contains(peer) && !conditions.isHealthy(peer));
         return Stream.concat(
                         all.stream()
                                 .filter(conditions::hasLostStorage)
                                 .map(peer -> remove(peer, conditions.describe(peer))),
-                        all.stream()
-                                .filter(peer -> !wanted.contains(peer) && !conditions.isHealthy(peer))
+                        failed.stream()
+                                .filter(peer -> failed.size() > 1 || !isWorthWaitingFor(peer))
                                 .map(peer -> remove(peer, "is not wanted")))
                 .toList();
+    }
+
+    /**
+     * An unwanted voter may only restart, but is never added again. Without a successor, its removal from an odd number of
+     * voters gains nothing now, and the group would tolerate one failure less than it could.
+     */
+    private boolean isWorthWaitingFor(PeerId peer) {
+        int voters = members.voters().size();
+        return members.isVoter(peer)
+                && voters % 2 == 1
+                && voters <= wanted.members().size()
+                && among(wanted.members().keySet(), other -> !members.isVoter(other) && conditions.isUsable(other))
+                        .isEmpty();
     }
 
     /**

@@ -142,6 +142,13 @@ final class AutopilotMutants {
                         "!wanted.contains(peer) && !conditions.isHealthy(peer)",
                         "!conditions.isHealthy(peer)"),
                 mutant(
+                                "restart-removes-without-a-successor",
+                                "An unwanted member that is silent stays while its removal gains nothing.",
+                                "Steering",
+                                "!isWorthWaitingFor(peer)",
+                                "true")
+                        .foundBy(STEERING + "anUnwantedMemberThatRestartsStaysUntilItHasASuccessor"),
+                mutant(
                         "adds-all-at-once",
                         "One voter changes at a time.",
                         "Steering",

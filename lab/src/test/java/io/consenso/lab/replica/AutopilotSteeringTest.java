@@ -104,6 +104,31 @@ class AutopilotSteeringTest extends PilotedTest {
     }
 
     @Test
+    void anUnwantedMemberThatRestartsStaysUntilItHasASuccessor() {
+        formed(4, 1, 2, 3);
+        want(1, 2, 4);
+        cluster.crash(n(3));
+        assertUnchanged(n(1));
+        boot(3);
+        cluster.crash(n(2));
+        run(5_000);
+        assertThat(propose(n(1), "second")).isEqualTo(2);
+
+        boot(2);
+        cluster.crash(n(3));
+        boot(4);
+        awaitVoters(1, 2, 4);
+    }
+
+    @Test
+    void unwantedMembersThatAreDownLeaveWithoutSuccessorsIfThatHelps() {
+        formed(7, 1, 2, 3, 4, 5);
+        want(1, 2, 3, 6, 7);
+        ids(4, 5).forEach(cluster::crash);
+        runUntil(() -> cluster.status(n(1)).membership().voters().equals(ids(1, 2, 3)));
+    }
+
+    @Test
     void waitsWhileTheListsDiffer() {
         formed(4, 1, 2, 3);
         boot(4);
