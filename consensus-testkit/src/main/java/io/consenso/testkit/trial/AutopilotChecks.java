@@ -171,9 +171,7 @@ final class AutopilotChecks {
             return false;
         }
         Set<PeerId> voters = steering.committed().orElseThrow().voters();
-        require(
-                voters.equals(lists.wanted()),
-                "the unwanted members have stopped, but the voters are still " + voters);
+        require(voters.equals(lists.wanted()), "the unwanted members have stopped, but the voters are still " + voters);
         cluster.restart(down);
         return true;
     }

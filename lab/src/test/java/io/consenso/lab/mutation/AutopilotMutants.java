@@ -258,11 +258,11 @@ final class AutopilotMutants {
                                 "false")
                         .foundBy(STEERING + "unwantedMembersLeaveBeforeTheyStop"),
                 mutant(
-                                "keeps-members-that-stop",
-                                "Members that are about to stop are removed if the majority depends on it.",
-                                "Steering",
-                                "steps.addAll(removeHealthy(urgent()));",
-                                ""),
+                        "keeps-members-that-stop",
+                        "Members that are about to stop are removed if the majority depends on it.",
+                        "Steering",
+                        "steps.addAll(removeHealthy(urgent()));",
+                        ""),
                 mutant(
                                 "shrinks-to-a-minority",
                                 "Healthy members leave early only if a majority of the wanted ones stays.",

@@ -83,10 +83,13 @@ final class ReplicaAssembly {
         StartChecks checks = new StartChecks(context, setup, state);
         checks.requireSettings();
         context.identity().learn(state.groupId());
+        String withoutFounders = state.isMember()
+                ? "returns to its group"
+                : setup.mayFound() ? "waits to join or found a group" : "joins an existing group";
         LOG.info(
                 "{}: {}",
                 context.name(),
-                setup.founders().map(setup.engine()::describe).orElse("joins an existing group"));
+                setup.founders().map(setup.engine()::describe).orElse(withoutFounders));
         state.continuations().forEach(made -> LOG.info("{}: the group was {}", context.name(), ForeignText.line(made)));
         store = new IntactSnapshots(context, replication.state().feature(DiskState.class));
         LogTail tail = new LogTail(
