@@ -301,7 +301,7 @@ class RemoteCoordinationTest {
         simulation.run(Duration.ofMillis(300));
 
         // To the leader, to a follower and back, and to the waiter.
-        holder.run(open -> held.release());
+        var unused = holder.call(open -> held.release());
         simulation.run(Duration.ofMillis(49));
 
         assertThat(next).isCompleted();
@@ -362,8 +362,8 @@ class RemoteCoordinationTest {
         repeat(300, turn -> {
             seen.add(remote.watch("map " + turn, ""));
             remote.listen("latch " + turn);
-            writer.run(open -> open.map("map " + turn).put("key", Bytes.ofUtf8("value")));
-            writer.run(open -> open.map("unwatched").put("key", Bytes.EMPTY));
+            var unused = writer.call(open -> open.map("map " + turn).put("key", Bytes.ofUtf8("value")));
+            var unusedToo = writer.call(open -> open.map("unwatched").put("key", Bytes.EMPTY));
         });
 
         assertThat(grant).isCompleted();
@@ -495,7 +495,7 @@ class RemoteCoordinationTest {
         Grant held = await(remote.lock());
         Runnable[] flood = new Runnable[1];
         flood[0] = () -> {
-            remote.run(open -> open.counter("counter").add(1));
+            var unused = remote.call(open -> open.counter("counter").add(1));
             simulation.after(Duration.ofNanos(100_000), flood[0]);
         };
 

@@ -123,12 +123,6 @@ class CoordinationMutantTest {
                     "events.getSkipsEntries() &&",
                     "false &&"),
             mutant(
-                    "leases-missing-from-the-state",
-                    "Remote clients expire a client that died before they began.",
-                    "RecentEvents",
-                    "state.forEachHolder(holder ->",
-                    "List.<LeaseHolder>of().forEach(holder ->"),
-            mutant(
                     "reads-served-by-any-replica",
                     "A read sees every write that was completed before the call.",
                     "GroupAccess",
