@@ -45,6 +45,7 @@ final class MemberGroups implements Groups {
     private final ReplicaSettings settings;
     private final Peers peers;
     private final List<PeerId> witnesses;
+    private final List<PeerId> formWithout;
     private final EngineFactory<?> engine;
     private final ReplicaOptions options;
     private final AutopilotOptions steering;
@@ -67,6 +68,7 @@ final class MemberGroups implements Groups {
         ConsensoProperties properties = settings.properties();
         peers = Peers.of(properties);
         witnesses = members("consenso.witnesses", properties.witnesses());
+        formWithout = members("consenso.form-without", properties.formWithout());
         engine = settings.engine(properties.electionTimeout());
         options = settings.options().toBuilder()
                 .preferredLeaders(members(
@@ -195,6 +197,7 @@ final class MemberGroups implements Groups {
         }
         return replica.voters(peers.addresses().keySet())
                 .witnesses(witnesses)
+                .formWithout(formWithout)
                 .replaceLostStorage(settings.properties().replaceLostStorage());
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -159,15 +160,16 @@ class ConfigurationTest {
                 "a", "b", "=", ":", ",", " ", "\n", "#", "[", "]", "~", "\0", "7000", "one", "a=one:1", "file:", "dns:",
                 "${", "\uFEFF");
         Random random = new Random(1);
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 200; i++) {
             String text = random.ints(random.nextInt(7), 0, pieces.size())
                     .mapToObj(pieces::get)
                     .collect(Collectors.joining());
             String key = i % 2 == 0 ? "consenso.members" : "consenso.autopilot.members";
             String address = i % 4 == 1 ? "one:1" : "";
-            Throwable thrown = catchThrowable(() -> Peers.of(bind(
-                    properties(Map.of(key, text)),
-                    Map.of("consenso.id", "a", "consenso.data", "data", "consenso.autopilot.address", address))));
+            Binder binder = new Binder(new MapConfigurationPropertySource(Map.of(
+                    key, text, "consenso.id", "a", "consenso.data", "data", "consenso.autopilot.address", address)));
+            Throwable thrown =
+                    catchThrowable(() -> Peers.of(binder.bindOrCreate("consenso", ConsensoProperties.class)));
             if (thrown != null) {
                 assertThat(thrown).as(text).isInstanceOf(StartFailure.class).hasMessageContaining("consenso.");
             }

@@ -174,6 +174,14 @@ class MemberTest {
     }
 
     @Test
+    void aMajorityCanFormTheGroupsWithoutTheLastMember() {
+        apps.start(Tally.class, member("a"), "consenso.form-without=c");
+
+        assertThat(Apps.add(apps.start(Tally.class, member("b"), "consenso.form-without=c"), 1))
+                .isEqualTo(1);
+    }
+
+    @Test
     void readinessCanIgnoreTheReplicas() {
         assertThat(Apps.isReady(apps.start(Tally.class, member("a"), "consenso.affects-readiness=false")))
                 .isTrue();
