@@ -163,7 +163,7 @@ class LocksAutoConfigurationTest {
     @Tag("process")
     void aMemberAndARemoteClientShareLocksAndRoles(@TempDir Path directory) throws IOException {
         String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
         ApplicationContextRunner candidate = new ApplicationContextRunner()
