@@ -49,6 +49,7 @@
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
+    <module>examples/spring</module>
     <module>lab</module>
   </modules>
 
