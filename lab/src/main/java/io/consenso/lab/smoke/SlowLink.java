@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards local TCP connections with a limited rate in each direction. */
-final class SlowLink implements AutoCloseable {
+public final class SlowLink implements AutoCloseable {
     /** The buffer is small, so that a heartbeat waits only for little data. */
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -26,7 +26,7 @@ final class SlowLink implements AutoCloseable {
     private volatile boolean isDisconnected;
 
     /** Creates a link to a port of this machine. */
-    SlowLink(int target, long bytesPerSecond) throws IOException {
+    public SlowLink(int target, long bytesPerSecond) throws IOException {
         this.target = target;
         this.bytesPerSecond = bytesPerSecond;
         listener.setReceiveBufferSize(BUFFER_BYTES);
@@ -34,7 +34,7 @@ final class SlowLink implements AutoCloseable {
         start(this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
@@ -87,12 +87,12 @@ final class SlowLink implements AutoCloseable {
     }
 
     /** Closes all connections, and also new ones until {@link #reconnect} is called. */
-    void disconnect() throws IOException {
+    public void disconnect() throws IOException {
         isDisconnected = true;
         cut();
     }
 
-    void reconnect() {
+    public void reconnect() {
         isDisconnected = false;
     }
 
