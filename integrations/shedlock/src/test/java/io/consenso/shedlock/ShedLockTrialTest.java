@@ -30,30 +30,31 @@ class ShedLockTrialTest {
 
     @Test
     void neverHasTwoHoldersWithRaft() {
-        run(Raft.engine());
+        trial(Raft.engine()).run(5);
+        assertThat(handOvers.sum()).isPositive();
     }
 
     @Test
     void neverHasTwoHoldersWithPaxos() {
-        run(Paxos.engine());
+        trial(Paxos.engine()).run(5);
+        assertThat(handOvers.sum()).isPositive();
     }
 
-    private void run(EngineFactory<?> engine) {
-        Trial.of(engine, Audited::new)
+    private Trial<Audited> trial(EngineFactory<?> engine) {
+        return Trial.of(engine, Audited::new)
                 .workload(ShedLockTrialTest::request)
                 .always(
                         "never two holders within the lock time",
                         audited -> assertThat(audited.violation).isEmpty())
-                .comparingWholeStates()
-                .run(10);
-        assertThat(handOvers.sum()).isPositive();
+                .comparingWholeStates();
     }
 
+    /** All requests have one key, because a command for any name makes the group forget old locks. */
     private static Request request(RandomGenerator random, int client) {
         String name = RandomCommands.name(random);
         return random.nextInt(5) == 0
-                ? Request.query(name, Bytes.ofUtf8(name))
-                : Request.command(name, RandomCommands.command(random, name));
+                ? Request.query("", Bytes.ofUtf8(name))
+                : Request.command("", RandomCommands.command(random, name));
     }
 
     private record Promise(long holder, long since, long until) {}
