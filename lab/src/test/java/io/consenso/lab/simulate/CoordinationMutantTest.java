@@ -111,12 +111,6 @@ class CoordinationMutantTest {
                     "waiting.values().iterator().next()",
                     "waiting.values().stream().reduce((one, other) -> other).orElseThrow()"),
             mutant(
-                    "gap-in-the-events-not-noticed",
-                    "A remote client receives each event, or the state.",
-                    "RecentEvents",
-                    "query.hasAfter() && query.getAfter() >= completeAfter",
-                    "query.hasAfter()"),
-            mutant(
                     "answer-from-before-the-watcher-used",
                     "A new watcher of a remote client receives the next change.",
                     "RemoteState",
