@@ -122,10 +122,10 @@ volume_of() {
   kubectl get pvc "data-$1" -o 'jsonpath={.spec.volumeName}'
 }
 
-# Prints when the process of the pod began to listen, in milliseconds since 1970. This line is its first after that.
+# Prints when the process of the pod began to listen, in milliseconds since 1970. The start of the replica is its first line after that.
 listens_since() {
   local time
-  time=$(kubectl logs "$1" --timestamps | awk '!found && /joins an existing group/ { print $1; found = 1 }')
+  time=$(kubectl logs "$1" --timestamps | awk '!found && / ReplicaAssembly - / { print $1; found = 1 }')
   [[ $time ]] && date -d "$time" +%s%3N
 }
 
