@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Monitors the leases of the other clients and proposes to expire a client that was silent for too long.
@@ -34,6 +35,7 @@ final class LeaseMonitor {
     private final LaneTimer timer;
     private final Map<Long, LatestCommand> latest = new ConcurrentSkipListMap<>();
     private final Set<Long> expiring = new HashSet<>();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
 
     /**
      * The latest command of a client.
@@ -58,11 +60,10 @@ final class LeaseMonitor {
 
     /** Called when the replica applies a command of the client, on the replica's thread. */
     void heard(long client, long index, long ttlMillis) {
-        boolean isFirst = latest.isEmpty();
         LatestCommand known = latest.get(client);
         long heardNanos = known != null && known.index == index ? known.heardNanos : host.nanoTime();
         latest.put(client, new LatestCommand(index, heardNanos, ttlMillis * MILLIS));
-        if (isFirst) {
+        if (!isChecking.getAndSet(true)) {
             lane.execute(() -> timer.in(checkEveryNanos));
         }
     }
@@ -76,7 +77,10 @@ final class LeaseMonitor {
     }
 
     private void check() {
+        // In this order, a client that is added now is either seen here, or starts the timer itself.
+        isChecking.set(false);
         if (!latest.isEmpty()) {
+            isChecking.set(true);
             long now = host.nanoTime();
             latest.forEach((client, command) -> {
                 if (client != ownClient && command.isOverdue(now) && expiring.add(client)) {
