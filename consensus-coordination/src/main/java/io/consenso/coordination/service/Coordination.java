@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.consenso.client.Client;
 import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.runtime.Replica;
@@ -77,27 +79,27 @@ public final class Coordination implements AutoCloseable {
 
     /** Returns the lock with this name. */
     public FencedLock lock(String name) {
-        return new FencedLock(client, new QueueKey(QueueKind.LOCK, name), 1, 1);
+        return new FencedLock(client, new QueueKey(QueueKind.LOCK, stored(name)), 1, 1);
     }
 
     /** Returns the read-write lock with this name. */
     public ReadWriteLock readWriteLock(String name) {
-        return new ReadWriteLock(client, name);
+        return new ReadWriteLock(client, stored(name));
     }
 
     /** Returns the semaphore with this name and total number of permits. */
     public Semaphore semaphore(String name, int permits) {
-        return new Semaphore(client, new QueueKey(QueueKind.SEMAPHORE, name), permits);
+        return new Semaphore(client, new QueueKey(QueueKind.SEMAPHORE, stored(name)), permits);
     }
 
     /** Returns the leader latch with this name. Call {@link LeaderLatch#campaign} to make this process a candidate. */
     public LeaderLatch leaderLatch(String name) {
-        return new LeaderLatch(client, new QueueKey(QueueKind.LEADER_LATCH, name));
+        return new LeaderLatch(client, new QueueKey(QueueKind.LEADER_LATCH, stored(name)));
     }
 
     /** Returns the barrier with this name and number of parties. */
     public Barrier barrier(String name, int parties) {
-        return new Barrier(client, new QueueKey(QueueKind.BARRIER, name), parties);
+        return new Barrier(client, new QueueKey(QueueKind.BARRIER, stored(name)), parties);
     }
 
     /** Returns the counter with this name. A new counter is 0. */
@@ -107,7 +109,12 @@ public final class Coordination implements AutoCloseable {
 
     /** Returns the map with this name. */
     public SharedMap map(String name) {
-        return new SharedMap(client, name);
+        return new SharedMap(client, stored(name));
+    }
+
+    /** Returns a name as it is in the state and in events. UTF-8 has a question mark for half of a surrogate pair. */
+    static String stored(String name) {
+        return new String(name.getBytes(UTF_8), UTF_8);
     }
 
     /**

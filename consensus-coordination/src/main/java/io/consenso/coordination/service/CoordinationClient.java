@@ -240,8 +240,7 @@ final class CoordinationClient implements MachineObserver {
     @Override
     public void entryChanged(String map, String key, Optional<Bytes> value, long version, long index) {
         if (watchers.isWatched(map)) {
-            MapChange change = new MapChange(key, value, version, index);
-            lane.execute(() -> watchers.changed(map, change));
+            lane.execute(watchers.report(map, new MapChange(key, value, version, index)));
         }
     }
 

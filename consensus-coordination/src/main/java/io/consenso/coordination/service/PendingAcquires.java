@@ -276,13 +276,16 @@ final class PendingAcquires {
         }
     }
 
-    /** Delivers the grants that waited for a valid lease. */
+    /**
+     * Delivers the grants that waited for a valid lease. If one has expired, a copy of its request may be in the queue
+     * again, so the next grant counts.
+     */
     void deliverGranted() {
         for (PendingAcquire acquire : List.copyOf(undelivered)) {
             undelivered.remove(acquire);
             state.find(acquire.key(), acquire.id())
                     .filter(request -> !request.isWaiting())
-                    .ifPresent(request -> deliver(acquire, request.token()));
+                    .ifPresentOrElse(request -> deliver(acquire, request.token()), () -> acquire.enter(Stage.WAITING));
         }
     }
 
@@ -396,12 +399,16 @@ final class PendingAcquires {
     private void reconcile(PendingAcquire acquire) {
         Optional<QueuedRequest> found = state.find(acquire.key(), acquire.id());
         boolean isBarrier = acquire.key().kind() == QueueKind.BARRIER;
-        if (found.isPresent()) {
+        Grant grant = grants.get(acquire.id());
+        if (grant != null) {
+            // After an expiry, a late copy of the request has the same id, but not the same token.
+            if (found.filter(request -> request.token() == grant.token()).isEmpty()) {
+                lose(acquire);
+            }
+        } else if (found.isPresent()) {
             if (!found.get().isWaiting()) {
                 settledInLog(acquire, found.get());
             }
-        } else if (acquire.stage() == Stage.HELD) {
-            lose(acquire);
         } else if (isBarrier && (acquire.stage() != Stage.ASKING || mayHaveExpired(acquire))) {
             withdraw(acquire);
             fail(

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class RemoteState {
     private static final long NONE = -1;
 
+    /** For the prefixes of a query, and again for its latches. A member reads a query for each log entry. */
+    private static final int NAMES_BYTES_MAX = 30 << 10;
+
     private final Client client;
     private final Host host;
     private final Host.Lane lane;
@@ -145,7 +148,7 @@ final class RemoteState {
         if (isStopped || isResting || fault.isDone() || polls.stream().anyMatch(poll -> !poll.waits())) {
             return;
         }
-        List<String> latches = view.unknownLatches(watchers.queues());
+        List<String> latches = view.unknownLatches(watchers.queues(), NAMES_BYTES_MAX);
         boolean waits = !needsState && latches.isEmpty();
         if (waits && !polls.isEmpty()) {
             return;
@@ -165,8 +168,9 @@ final class RemoteState {
         EventsQuery.Builder query = EventsQuery.newBuilder()
                 .setClient(ownClient)
                 .addAllLatches(latches)
-                .putAllPrefixes(watchers.commonPrefixes())
                 .setAllEntries(needsAllEntries);
+        watchers.commonPrefixes(NAMES_BYTES_MAX)
+                .ifPresentOrElse(query::putAllPrefixes, () -> query.setAllEntries(true));
         return (needsState ? query : query.setAfter(knownIndex)).build();
     }
 
@@ -214,11 +218,13 @@ final class RemoteState {
             return;
         }
         seenIndex = Math.max(poll.indexMin(), events.getLastIndex());
-        needsAllEntries = events.getSkipsEntries() && poll.watchersAdded() != watchers.mapWatchersAdded();
+        long watchersAdded = watchers.mapWatchersAdded();
+        needsAllEntries = events.getSkipsEntries() && poll.watchersAdded() != watchersAdded;
         long before = knownIndex;
         if (events.getIsIndexUnknown()) {
             sendKeepAlive(poll);
         } else if (!needsAllEntries) {
+            watchers.selectFor(watchersAdded);
             view.apply(events);
             needsState = false;
             knownIndex = events.hasCutAfter() ? events.getCutAfter() : seenIndex;

@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import com.google.protobuf.CodedOutputStream;
 import io.consenso.Bytes;
 import io.consenso.coordination.service.proto.EntryChange;
 import io.consenso.coordination.service.proto.Event;
 import io.consenso.coordination.service.proto.Events;
+import io.consenso.coordination.service.proto.EventsQuery;
 import io.consenso.coordination.service.proto.LatchLeader;
 import io.consenso.coordination.service.proto.LeaseHolderState;
 import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.coordination.service.proto.RequestState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +27,7 @@ import java.util.Set;
 final class RemoteView implements ObservedState {
     private static final MachineObserver NOBODY = new MachineObserver() {};
 
-    /** Limits the length of a query and of its answer. */
+    /** Limits the length of an answer. */
     private static final int ASKED_LATCHES_MAX = 256;
 
     private final Map<RequestId, QueuedRequest> requests = new HashMap<>();
@@ -58,18 +61,30 @@ final class RemoteView implements ObservedState {
 
     @Override
     public synchronized boolean knowsFirst(QueueKey key) {
-        return knownLatches.contains(key);
+        // A latch whose name is too long never has a leader.
+        return knownLatches.contains(key) || key.name().length() > Limits.DEFAULTS.nameBytes();
     }
 
-    /** Forgets the latches that are not watched. Returns the names of some watched ones whose leader is not known. */
-    synchronized List<String> unknownLatches(Set<QueueKey> watched) {
+    /**
+     * Forgets the latches that are not watched. Returns the names of some watched ones whose leader is not known.
+     *
+     * @param bytesMax the room for them in a query
+     */
+    synchronized List<String> unknownLatches(Set<QueueKey> watched, int bytesMax) {
         knownLatches.retainAll(watched);
         leaders.keySet().retainAll(watched);
-        return watched.stream()
-                .filter(latch -> !knownLatches.contains(latch))
-                .limit(ASKED_LATCHES_MAX)
-                .map(QueueKey::name)
-                .toList();
+        List<String> names = new ArrayList<>();
+        int bytes = 0;
+        for (QueueKey latch : watched) {
+            if (!knowsFirst(latch)) {
+                bytes += CodedOutputStream.computeStringSize(EventsQuery.LATCHES_FIELD_NUMBER, latch.name());
+                if (bytes > bytesMax || names.size() == ASKED_LATCHES_MAX) {
+                    break;
+                }
+                names.add(latch.name());
+            }
+        }
+        return names;
     }
 
     synchronized void apply(Events events) {

@@ -128,7 +128,8 @@ public final class SharedMap {
 
     /** Reports the changes of this key when this replica applies them. Close the returned object to stop. */
     public AutoCloseable watch(String key, MapWatcher watcher) {
-        return client.watchers().map(name, key, key::equals, watcher)::run;
+        String stored = Coordination.stored(key);
+        return client.watchers().map(name, stored, stored::equals, watcher)::run;
     }
 
     /** Reports the changes of all keys with this prefix; {@code ""} matches all keys. */

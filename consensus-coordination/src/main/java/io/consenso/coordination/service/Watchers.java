@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import static com.google.protobuf.CodedOutputStream.computeStringSizeNoTag;
+
 import io.consenso.coordination.ApplicationCalls;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,13 +19,20 @@ import java.util.stream.Stream;
 
 /** The watchers of maps and leader latches. Any thread may add one. They are called on the client's lane. */
 final class Watchers {
+    /** The tags and the length of an entry of a map in Protocol Buffers. */
+    private static final int ENTRY_BYTES = 6;
+
     private final Map<String, List<MapWatch>> maps = new ConcurrentHashMap<>();
     private final Map<QueueKey, List<Runnable>> firsts = new ConcurrentSkipListMap<>();
     private final AtomicLong mapWatchersAdded = new AtomicLong();
     private final Runnable queueAdded;
+    private volatile long selectedFor = Long.MAX_VALUE;
 
-    /** @param prefix all keys that match begin with it */
-    private record MapWatch(String prefix, Predicate<String> keys, MapWatcher watcher) {}
+    /**
+     * @param number {@link #mapWatchersAdded} before it was added
+     * @param prefix all keys that match begin with it
+     */
+    private record MapWatch(long number, String prefix, Predicate<String> keys, MapWatcher watcher) {}
 
     /** @param queueAdded called after a watcher of a queue was added */
     Watchers(Runnable queueAdded) {
@@ -30,8 +40,8 @@ final class Watchers {
     }
 
     /** Adds a watcher for keys that match and have the prefix. Run the result to remove it. */
-    Runnable map(String map, String prefix, Predicate<String> keys, MapWatcher watcher) {
-        Runnable remove = add(maps, map, new MapWatch(prefix, keys, watcher));
+    synchronized Runnable map(String map, String prefix, Predicate<String> keys, MapWatcher watcher) {
+        Runnable remove = add(maps, map, new MapWatch(mapWatchersAdded.get(), prefix, keys, watcher));
         mapWatchersAdded.incrementAndGet();
         return remove;
     }
@@ -73,12 +83,20 @@ final class Watchers {
         return mapWatchersAdded.get();
     }
 
-    /** Returns for each watched map a prefix of all its watched keys. */
-    Map<String, String> commonPrefixes() {
+    /** Returns for each watched map a prefix of all its watched keys, or empty if a query would need more bytes. */
+    Optional<Map<String, String>> commonPrefixes(int bytesMax) {
         Map<String, String> prefixes = new TreeMap<>();
-        maps.forEach((map, all) -> prefixes.put(
-                map, all.stream().map(MapWatch::prefix).reduce(all.get(0).prefix(), Watchers::commonPrefix)));
-        return prefixes;
+        long bytes = 0;
+        for (Map.Entry<String, List<MapWatch>> map : maps.entrySet()) {
+            List<MapWatch> all = map.getValue();
+            String prefix = all.stream().map(MapWatch::prefix).reduce(all.get(0).prefix(), Watchers::commonPrefix);
+            bytes += ENTRY_BYTES + computeStringSizeNoTag(map.getKey()) + computeStringSizeNoTag(prefix);
+            if (bytes > bytesMax) {
+                return Optional.empty();
+            }
+            prefixes.put(map.getKey(), prefix);
+        }
+        return Optional.of(prefixes);
     }
 
     /** UTF-8 cannot encode half of a surrogate pair, so the result does not end with one. */
@@ -90,9 +108,19 @@ final class Watchers {
         return one.substring(0, length > 0 && Character.isHighSurrogate(one.charAt(length - 1)) ? length - 1 : length);
     }
 
-    void changed(String map, MapChange change) {
-        ApplicationCalls.tellAll(maps.getOrDefault(map, List.of()), watch -> {
-            if (watch.keys.test(change.key())) {
+    /**
+     * Notes that the next changes were selected for the watchers up to this {@link #mapWatchersAdded}. A later watcher
+     * would get only some of its changes, so it gets none. They are all older than it is.
+     */
+    void selectFor(long watchersAdded) {
+        selectedFor = watchersAdded;
+    }
+
+    /** Returns a task for the client's lane that reports the change. */
+    Runnable report(String map, MapChange change) {
+        long watchersAdded = selectedFor;
+        return () -> ApplicationCalls.tellAll(maps.getOrDefault(map, List.of()), watch -> {
+            if (watch.number < watchersAdded && watch.keys.test(change.key())) {
                 watch.watcher.onChange(change);
             }
         });

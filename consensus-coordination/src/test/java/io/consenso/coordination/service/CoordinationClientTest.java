@@ -5,6 +5,7 @@ package io.consenso.coordination.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.coordination.election.ReplicatedElection;
@@ -441,6 +442,88 @@ class CoordinationClientTest {
             log.await(grant::release);
             log.runLeases(0.1);
             assertThat(waits).isCompleted();
+        }
+    }
+
+    /** Requests the lock twice with an unknown outcome, and returns the command. The group grants the first copy. */
+    private static CoordinationCommand grantFirstCopy(OneLog log, Runnable acquire) {
+        List<CoordinationCommand> sent = new ArrayList<>();
+        log.refusal = new ConsensusException.OutcomeUnknown("delayed by the test");
+        log.isRefused = sent::add;
+        log.run(acquire);
+        log.simulation.runUntil(() -> sent.size() == 2, OneLog.LEASE);
+        log.run(() -> log.jumpOver(sent.get(0)));
+        log.runLeases(0.01);
+        return sent.get(1);
+    }
+
+    /** In missed events, the lease expires, client 7 takes the lock, and the second copy of the request waits for it. */
+    private static void queueSecondCopy(OneLog log, CoordinationCommand copy) {
+        log.run(() -> log.jumpOver(
+                Commands.expire(copy.getClient(), Long.MAX_VALUE),
+                Commands.enter(7, QueueKind.LOCK, "x", 1, 1, 1),
+                copy));
+        log.isRefused = command -> false;
+        log.runLeases(0.1);
+    }
+
+    @Test
+    void aGrantThatExpiredBeforeItsDeliveryComesAgainIfACopyOfTheRequestWaits() {
+        try (OneLog log = new OneLog()) {
+            FencedLock lock = log.open("a").lock("x");
+            List<CompletableFuture<Grant>> waits = new ArrayList<>();
+            queueSecondCopy(log, grantFirstCopy(log, () -> waits.add(lock.acquire(LONG))));
+            assertThat(waits.get(0)).isNotDone();
+
+            log.runLeases(2);
+
+            assertThat(waits.get(0)).isCompleted();
+        }
+    }
+
+    /** A paused process may renew its lease before it notices that it had ended. Then only the state tells the loss. */
+    @Test
+    void aGrantThatExpiredIsLostAlsoIfACopyOfTheRequestWaits() {
+        try (OneLog log = new OneLog()) {
+            Coordination client = log.open("a");
+            log.await(() -> client.counter("renews the lease").add(1));
+            List<CompletableFuture<Grant>> waits = new ArrayList<>();
+            CoordinationCommand copy =
+                    grantFirstCopy(log, () -> waits.add(client.lock("x").acquire(LONG)));
+            Grant grant = log.await(() -> waits.get(0));
+
+            queueSecondCopy(log, copy);
+
+            assertThat(owner(log, QueueKind.LOCK, "x")).contains("owner 1");
+            assertThat(log.ask(grant::isHeld)).isFalse();
+            assertThat(grant.lost()).isCompleted();
+        }
+    }
+
+    /** For example, {@code substring} has cut the name. */
+    @Test
+    void aNameWithHalfACharacterWorksLikeAnyOther() {
+        try (OneLog log = new OneLog()) {
+            String name = "cut \uD83D";
+            Coordination client = log.open("a");
+            List<MapChange> changes = new ArrayList<>();
+            log.run(() -> client.map(name).watch(name, new MapWatcher() {
+                @Override
+                public void onChange(MapChange change) {
+                    changes.add(change);
+                }
+            }));
+            log.await(() -> client.map(name).put(name, Bytes.EMPTY));
+            log.await(() -> client.lock(name).acquire(LONG));
+            log.await(() -> client.readWriteLock(name).write().acquire(LONG));
+            log.proposals = 0;
+
+            var unused = log.ask(() -> client.lock(name).acquire(LONG));
+            var unusedToo = log.ask(() -> client.readWriteLock(name).read().acquire(LONG));
+            log.runLeases(0.1);
+
+            assertThat(log.proposals).isEqualTo(2);
+            assertThat(changes).hasSize(1);
         }
     }
 

@@ -101,12 +101,14 @@ final class OneLog implements AutoCloseable {
         }
     }
 
-    /** Replaces the state with a snapshot of a replica that has also applied this command. */
-    void jumpOver(CoordinationCommand command) {
+    /** Replaces the state with a snapshot of a replica that has also applied these commands. */
+    void jumpOver(CoordinationCommand... commands) {
         try {
             CoordinationMachine ahead = new CoordinationMachine();
             ahead.restore(snapshot(machine));
-            ahead.apply(new Command(++index, 0, 0, 0, Bytes.wrap(command.toByteArray())));
+            for (CoordinationCommand command : commands) {
+                ahead.apply(new Command(++index, 0, 0, 0, Bytes.wrap(command.toByteArray())));
+            }
             machine.restore(snapshot(ahead));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

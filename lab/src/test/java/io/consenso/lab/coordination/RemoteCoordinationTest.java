@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -383,6 +384,83 @@ class RemoteCoordinationTest {
         simulation.run(SOON);
 
         assertThat(grinning).containsExactly("value");
+    }
+
+    @Test
+    void aLatchWhoseNameHasHalfACharacterLearnsItsLeaderOnce() {
+        start();
+        Remote remote = new Remote("remote");
+        remote.run(open -> open.leaderLatch("cut \uD83D").campaign());
+        simulation.run(SOON);
+        queries = 0;
+
+        List<String> leaders = remote.listen("cut \uD83D");
+        simulation.run(SOON);
+
+        assertThat(queries).isZero();
+        assertThat(leaders).containsExactly("remote");
+    }
+
+    @Test
+    void aProcessThatWatchesManyMapsKeepsItsGrantAndSeesTheChanges() {
+        startWithFramesOf(64 << 10);
+        Remote remote = new Remote("remote");
+        Grant held = await(remote.lock());
+        IntStream.range(0, 2_000).forEach(i -> remote.watch("settings of tenant " + new UUID(i, i), ""));
+        List<String> seen = remote.watch("map", "key");
+
+        simulation.run(LEASE.multipliedBy(2));
+        assertThat(held.lost()).isNotDone();
+        remote.write();
+        assertThat(seen).isEqualTo(written);
+    }
+
+    @Test
+    void latchesWithLongNamesStopNoOtherRequest() {
+        startWithFramesOf(64 << 10);
+        Remote remote = new Remote("remote");
+        await(remote.put());
+        delayFrames(Duration.ofMillis(1));
+
+        List<List<String>> leaders = new ArrayList<>();
+        leaders.add(remote.listen("far too long ".repeat(10_000)));
+        IntStream.range(0, 600).forEach(i -> leaders.add(remote.listen("x".repeat(256 - 3) + (100 + i))));
+        simulation.run(SOON);
+
+        assertThat(leaders).containsOnly(List.of("none"));
+        assertThat(await(remote.lock()).token()).isPositive();
+    }
+
+    @Test
+    void aNewWatcherGetsNoChangesThatWereSelectedForOthers() {
+        start();
+        Remote remote = new Remote("remote");
+        Remote writer = new Remote("writer");
+        Seen wide = new Seen();
+        CompletableFuture<MapChange> first = new CompletableFuture<>();
+        remote.run(open -> open.map("map").watchPrefix("a", new MapWatcher() {
+            @Override
+            public void onChange(MapChange change) {
+                if (first.complete(change)) {
+                    open.map("map").watchPrefix("", wide);
+                }
+            }
+        }));
+        await(writer.put());
+        simulation.run(SOON);
+        List<String> keys = List.of("a1", "a2", "b3", "a4", "b5");
+        Consumer<String> put = key -> writer.get(open -> open.map("map").put(key, Bytes.ofUtf8(key)));
+
+        simulation.network().isolate(remote.process.peer());
+        await(writer.call(open -> open.counter("answers the waiting query").add(1)));
+        keys.subList(0, 4).forEach(put);
+        simulation.network().heal();
+        await(first);
+        put.accept(keys.get(4));
+        simulation.run(SOON);
+
+        assertThat(wide.values).isNotEmpty();
+        assertThat(keys).endsWith(wide.values.toArray(String[]::new));
     }
 
     @Test
