@@ -53,7 +53,10 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<TlsFile, TlsFile> passwo
         try {
             return requireNonNull(options.tlsKeys().orElseThrow().call(), "their source has returned null")
                     .asFiles();
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
             throw TlsFile.unusable(TlsKeys.NAME, ForeignText.reason(e), e);
         }
     }

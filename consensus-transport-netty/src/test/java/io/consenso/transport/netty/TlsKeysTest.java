@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +132,47 @@ class TlsKeysTest {
         ofA.set(issue(certificate("member:a").notAfter(end.plus(1, HOURS))));
         cluster.awaitConnected();
         assertThat(member.certificateExpiry()).contains(end.plus(1, HOURS));
+    }
+
+    @Test
+    void aSourceThatIsInterruptedAtTheStartLeavesTheInterrupt() {
+        assertThatThrownBy(() -> start(A, () -> {
+                    throw new InterruptedException();
+                }))
+                .isInstanceOf(IOException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    @Tag("process")
+    void aSourceThatThrowsAndThenBlocksDelaysNeitherConnectionsNorTheEnd() throws Exception {
+        TlsKeys ofA = issue(certificate("member:a"));
+        TlsKeys ofB = issue(certificate("member:b"));
+        AtomicInteger calls = new AtomicInteger();
+        CountDownLatch interrupted = new CountDownLatch(1);
+        NettyTransport member = start(A, () -> {
+            int call = calls.incrementAndGet();
+            if (call == 2) {
+                throw new NoClassDefFoundError("vault/Client");
+            } else if (call > 2) {
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    interrupted.countDown();
+                }
+            }
+            return ofA;
+        });
+        Await.sure("blocked", () -> calls.get() == 3);
+
+        start(B, () -> ofB);
+        cluster.awaitConnected();
+        member.close();
+
+        Await.sure("interrupted", () -> interrupted.getCount() == 0);
+        assertThat(calls).hasValue(3);
+        assertThat(log.warnings("a")).anyMatch(line -> line.contains("vault/Client; the previous keys stay in use"));
     }
 
     @Test
