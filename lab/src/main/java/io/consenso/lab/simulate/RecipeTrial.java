@@ -5,6 +5,7 @@ package io.consenso.lab.simulate;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
@@ -59,6 +60,8 @@ final class RecipeTrial {
     private final boolean isBusy;
     private final int remotes;
     private final boolean hasOlderBuilds;
+    private final boolean hasGaps;
+    private final Bytes value;
     private final Guarantees guarantees;
     private final Map<Long, Integer> states = new HashMap<>();
     private final Map<PeerId, UserProcess> processes = new LinkedHashMap<>();
@@ -69,6 +72,9 @@ final class RecipeTrial {
         isBusy = random.nextInt(3) == 0;
         remotes = isBusy || random.nextInt(3) == 0 ? 0 : 1 + 2 * random.nextInt(2);
         hasOlderBuilds = remotes > 0 && random.nextInt(3) == 0;
+        hasGaps = remotes > 0 && random.nextBoolean();
+        // A remote client that is four such values behind gets its events in several pages.
+        value = remotes > 0 && !hasGaps && random.nextBoolean() ? Bytes.wrap(new byte[1 << 16]) : Bytes.ofUtf8("v");
         guarantees = new Guarantees(simulation, isBusy);
         cluster = SimulatedCluster.ofEach(simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), 3, this::machine)
                 .options(
@@ -106,7 +112,12 @@ final class RecipeTrial {
         SimulatedNode node = simulation.node(peer);
         boolean isOlderBuild = hasOlderBuilds
                 && simulation.random("build/" + peer + node.incarnations()).nextBoolean();
-        ComparedMachine machine = new ComparedMachine(states, guarantees, isOlderBuild);
+        RandomGenerator gaps = simulation.random("gaps/" + peer + node.incarnations());
+        ComparedMachine machine = new ComparedMachine(
+                states,
+                guarantees,
+                isOlderBuild,
+                () -> hasGaps && guarantees.isBefore(Phase.HEALTHY) && gaps.nextInt(8) == 0);
         begin(node, node.incarnations(), machine.machine);
         return machine;
     }
@@ -123,6 +134,7 @@ final class RecipeTrial {
                                                 node,
                                                 opening(node, replica, machine),
                                                 guarantees,
+                                                value,
                                                 simulation.random("users/" + node.peer() + incarnation)))),
                                 () -> begin(node, incarnation, machine));
             }

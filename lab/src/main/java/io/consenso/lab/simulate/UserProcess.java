@@ -58,6 +58,7 @@ final class UserProcess {
     private final Host host;
     private final Function<CoordinationOptions, Coordination> opening;
     private final Guarantees guarantees;
+    private final Bytes written;
     private final RandomGenerator random;
     private final Host.Lane lane;
     private final ReplicatedElection[] elections = new ReplicatedElection[ELECTIONS];
@@ -69,14 +70,17 @@ final class UserProcess {
     private boolean isFlooded;
     private boolean isStopped;
 
+    /** @param written the value that users write to the map */
     UserProcess(
             SimulatedNode node,
             Function<CoordinationOptions, Coordination> opening,
             Guarantees guarantees,
+            Bytes written,
             RandomGenerator random) {
         this.node = node;
         this.opening = opening;
         this.guarantees = guarantees;
+        this.written = written;
         this.random = random;
         incarnation = node.incarnations();
         host = node.host();
@@ -297,13 +301,13 @@ final class UserProcess {
         SharedMap map = client().map("map");
         long before = guarantees.latestValue(key);
         if (random.nextBoolean()) {
-            then("put", map.put(key, Bytes.ofUtf8("v")), version -> guarantees.changed(key, before, version));
+            then("put", map.put(key, written), version -> guarantees.changed(key, before, version));
             return;
         }
         CompletableFuture<Optional<Long>> replaced = map.get(key).thenCompose(entry -> {
             long version = entry.map(VersionedValue::version).orElse(0L);
             guarantees.read(key, before, version);
-            return map.compareAndSet(key, version, Bytes.ofUtf8("w")).thenApply(made -> {
+            return map.compareAndSet(key, version, written).thenApply(made -> {
                 made.ifPresent(next -> guarantees.replaced(key, version, next));
                 return made;
             });

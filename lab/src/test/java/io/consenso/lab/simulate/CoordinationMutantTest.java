@@ -111,6 +111,18 @@ class CoordinationMutantTest {
                     "waiting.values().iterator().next()",
                     "waiting.values().stream().reduce((one, other) -> other).orElseThrow()"),
             mutant(
+                    "gap-in-the-events-not-noticed",
+                    "A remote client receives each event, or the state.",
+                    "RecentEvents",
+                    "query.hasAfter() && query.getAfter() >= completeAfter",
+                    "query.hasAfter()"),
+            mutant(
+                    "page-taken-for-all-events",
+                    "A remote client asks for the rest of an answer that was cut.",
+                    "RemoteState",
+                    "events.hasCutAfter() ? events.getCutAfter() : seenIndex",
+                    "seenIndex"),
+            mutant(
                     "answer-from-before-the-watcher-used",
                     "A new watcher of a remote client receives the next change.",
                     "RemoteState",
