@@ -21,7 +21,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-@ImportAutoConfiguration(ConsensoAutoConfiguration.class)
+@ImportAutoConfiguration
 public @interface InMemoryConsenso {
     /** Returns the number of members, from 1 to 9. */
     int members() default 3;

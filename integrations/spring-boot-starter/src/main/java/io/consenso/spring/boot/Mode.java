@@ -50,6 +50,7 @@ enum Mode {
         if (this != LOCAL || Boolean.TRUE.equals(local)) {
             return;
         }
+        PropertyNames.requireNotMisplaced(environment, OF_A_CLUSTER);
         CloudPlatform platform = CloudPlatform.getActive(environment);
         if (local != null) {
             throw notLocal("consenso.local is false");

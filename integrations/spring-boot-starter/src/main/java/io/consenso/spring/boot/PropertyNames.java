@@ -61,6 +61,27 @@ final class PropertyNames {
         }
     }
 
+    /** Throws if one of these keys is indented below another section, or has the prefix of the artifacts. */
+    static void requireNotMisplaced(Environment environment, List<String> keys) {
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource names) {
+                names.forEach(name -> requireNotMisplaced(name, keys));
+            }
+        }
+    }
+
+    private static void requireNotMisplaced(ConfigurationPropertyName name, List<String> keys) {
+        String text = ("." + name).replaceFirst("\\[\\d+]$", "").replace(".consensus.", ".consenso.");
+        for (String key : keys) {
+            if (text.endsWith("." + key)) {
+                throw new StartFailure(
+                        "Consenso is not configured, but " + ForeignText.line(name.toString(), NAME_LENGTH_MAX)
+                                + " is set. Did you mean " + key + "?",
+                        "Correct the key or its indentation. For one replica in memory, set consenso.local=true.");
+            }
+        }
+    }
+
     /** YAML has an empty value for a section whose keys are commented out. */
     private static boolean isEmptySection(
             ConfigurationPropertyName name, ConfigurationPropertySource source, List<String> known) {

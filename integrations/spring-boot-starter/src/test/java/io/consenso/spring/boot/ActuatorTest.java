@@ -29,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Runs a whole application with its web server. */
+/** Runs a whole application with its web server, and Actuator in a child context. */
 @Tag("process")
 class ActuatorTest {
     @TempDir
@@ -62,6 +62,8 @@ class ActuatorTest {
                         "consenso.request-timeout=2m",
                         "server.address=127.0.0.1",
                         "server.port=0",
+                        "management.server.address=127.0.0.1",
+                        "management.server.port=0",
                         "spring.main.banner-mode=off",
                         "spring.main.lazy-initialization=" + id.equals("b"),
                         "management.endpoint.health.probes.enabled=true",
@@ -70,7 +72,7 @@ class ActuatorTest {
     }
 
     private String get(ApplicationContext context, String path) throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port")
+        URI uri = URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.management.port")
                 + "/actuator/health" + path);
         HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(2)).build(),

@@ -54,6 +54,7 @@ class ConfigurationTest {
             consenso.id=a b                            | consenso.id is invalid
             consenso.id=${NO_SUCH_NAME}                | that variable is not set
             consenso.data=${NO_SUCH_NAME}/data         | that variable is not set
+            consenso.data='/data'                      | has quotes
             consenso.members=a=127.0.0.1               | consenso.members is invalid: the port is missing
             consenso.members=file:members.txt          | Set consenso.autopilot.members instead
             consenso.autopilot.members=file:members    | Both consenso.members and consenso.autopilot
@@ -99,6 +100,20 @@ class ConfigurationTest {
         assertThat(apps.failure("spring.profiles.active=prod")).contains("a profile for production");
         assertThat(apps.failure("consenso.local=false")).contains("consenso.local is false");
         assertThat(Apps.add(apps.start(Tally.class, pod, "consenso.local=true"), 1))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aConfigurationUnderAnotherPrefixNeverMeansLocal() {
+        assertThat(apps.failure("spring.consenso.members[0]=a=one:1"))
+                .contains("spring.consenso.members[0]", "consenso.members");
+        assertThat(apps.failure("consensus.client.addresses=one:1"))
+                .contains("consensus.client.addresses", "consenso.client.addresses");
+        assertThat(apps.failure(Apps.variables(Map.of("CONSENSUS_AUTOPILOT_MEMBERS", "file:wanted"))))
+                .contains("consenso.autopilot.members");
+        assertThat(Apps.add(apps.start(Tally.class, "consensus.members=mine", "consenso.local=true"), 1))
+                .isEqualTo(1);
+        assertThat(Apps.add(apps.start(Tally.class, "team.members=mine", "logging.level.io.consenso.client=warn"), 1))
                 .isEqualTo(1);
     }
 

@@ -13,6 +13,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.Optional;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.LockRegistry;
 
 @SpringBootTest(
         classes = InMemoryConsensoTest.Application.class,
@@ -76,6 +78,13 @@ class InMemoryConsensoTest {
         assertThat(Path.of("target/never-created")).doesNotExist();
     }
 
+    /** Like a slice, this application has no auto-configuration of its own. */
+    @Test
+    void bringsTheLocks() {
+        assertThat(context.getBeanNamesForType(LockProvider.class)).hasSize(1);
+        assertThat(context.getBeanNamesForType(LockRegistry.class)).hasSize(1);
+    }
+
     @Test
     void eachLeaderThatFailsIsReplacedAndCatchesUpLater() {
         Replica replica = context.getBean(Replica.class);
@@ -88,7 +97,8 @@ class InMemoryConsensoTest {
             assertThat(replica.status().leader()).isNotEqualTo(Optional.of(failed));
         }
         assertThat(replica.divergences()).isEmpty();
-        assertThatThrownBy(() -> cluster.disconnectLeader("other")).hasMessageContaining("only [coordination, tally]");
+        assertThatThrownBy(() -> cluster.disconnectLeader("other"))
+                .hasMessageContaining("only [coordination, shedlock, tally]");
     }
 
     @Nested
