@@ -39,6 +39,11 @@ public final class ConsensoAutoConfiguration {
     }
 
     @Bean
+    static CloseOrder consensoCloseOrder(ConfigurableApplicationContext context) {
+        return new CloseOrder((DefaultListableBeanFactory) context.getBeanFactory());
+    }
+
+    @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ConfigurationPropertiesBindHandlerAdvisor consensoEmptySections() {
         return EmptySections::new;
@@ -70,11 +75,8 @@ public final class ConsensoAutoConfiguration {
     }
 
     @Bean
-    SmartInitializingSingleton consensoStarted(Groups groups, GroupBeans beans) {
-        return () -> {
-            beans.closeAfterExecutors();
-            groups.started();
-        };
+    SmartInitializingSingleton consensoStarted(Groups groups) {
+        return groups::started;
     }
 
     @Bean

@@ -9,8 +9,6 @@ import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationMachine;
 import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.runtime.Replica;
-import io.consenso.spi.Host;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -34,15 +32,21 @@ final class CoordinationConfiguration {
     }
 
     @Bean
+    static LockRelease consensoLockRelease() {
+        return new LockRelease();
+    }
+
+    @Bean
     @Lazy
     Session consensoCoordinationSession(
-            @Qualifier(GROUP) GroupCalls calls, GroupBeans beans, ConsensoProperties properties) {
+            @Qualifier(GROUP) GroupCalls calls, GroupBeans beans, ConsensoProperties properties, LockRelease release) {
         CoordinationOptions options = new CoordinationOptions(
                 owner(calls, properties), properties.coordination().lease());
         return new Session(
                 calls instanceof Replica replica
                         ? Coordination.on(replica, (CoordinationMachine) beans.machine(GROUP), options)
-                        : Coordination.on((Client) calls, options));
+                        : Coordination.on((Client) calls, options),
+                release);
     }
 
     private static PeerId owner(GroupCalls calls, ConsensoProperties properties) {
@@ -62,13 +66,11 @@ final class CoordinationConfiguration {
         return session.coordination();
     }
 
-    /** Releases the locks before the group closes, so that other processes need not wait for the lease. */
-    record Session(Coordination coordination) implements AutoCloseable {
-        private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
-
+    /** Is destroyed after all beans that inject the client, and before the group. */
+    record Session(Coordination coordination, LockRelease release) implements AutoCloseable {
         @Override
         public void close() {
-            Host.system().awaitUninterruptibly(coordination.closeAsync(), RELEASE_TIMEOUT.toNanos());
+            release.close(coordination);
         }
     }
 }

@@ -10,19 +10,19 @@ import io.consenso.Schema;
 import io.consenso.TypedGroup;
 import io.consenso.TypedStateMachine;
 import io.consenso.client.Client;
-import io.consenso.coordination.service.Coordination;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -32,7 +32,6 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
-import org.springframework.scheduling.TaskScheduler;
 
 /** Finds the groups among the bean definitions, and defines their handles and the {@link Node}. */
 final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
@@ -45,6 +44,9 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     private final Mode mode;
     private final Map<String, String> machines = new TreeMap<>();
     private final Map<String, String> schemas = new TreeMap<>();
+    private final Map<String, Start> starts = new ConcurrentHashMap<>();
+
+    private record Start(Thread thread, CompletableFuture<GroupCalls> handle) {}
 
     GroupBeans(DefaultListableBeanFactory beans, Environment environment) {
         this.beans = beans;
@@ -106,10 +108,11 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
             throw new StartFailure(
                     "The beans '" + other + "' and '" + bean + "' both belong to the group '" + group + "'.",
                     "Give one of them another name with @ReplicatedGroup.");
-        } else if (group.isBlank() || group.length() > NAME_LENGTH_MAX) {
+        } else if (group.isBlank() || group.length() > NAME_LENGTH_MAX || group.contains("${")) {
             throw new StartFailure(
                     "The group of the bean '" + bean + "' has the name " + ForeignText.quoted(group) + ".",
-                    "Give it a name of 1 to " + NAME_LENGTH_MAX + " characters with @ReplicatedGroup.");
+                    "Give it a name of 1 to " + NAME_LENGTH_MAX
+                            + " characters, and no placeholder, with @ReplicatedGroup.");
         } else if (!definition(bean).map(RootBeanDefinition::isSingleton).orElse(true)) {
             throw new StartFailure(
                     "The bean '" + bean + "' belongs to a group, but is no singleton.", "Remove its scope.");
@@ -126,7 +129,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         String calls = "consenso." + group + ".calls";
         RootBeanDefinition definition = owned(
                 ResolvableType.forClass(mode == Mode.CLIENT ? Client.class : Replica.class),
-                () -> groupsFor(calls).start(group));
+                () -> start(group, groupsFor(calls)));
         // The members of a remote client need not have the groups of the starter, as long as nothing uses them.
         definition.setLazyInit(mode == Mode.CLIENT && !isOfApplication(group));
         register(calls, group, definition);
@@ -134,6 +137,29 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         if (mode == Mode.TEST) {
             definition(machineBean(group)).ifPresent(machine -> defineCopies(group, machine));
         }
+    }
+
+    private GroupCalls start(String group, Groups groups) {
+        CompletableFuture<GroupCalls> handle = new CompletableFuture<>();
+        starts.put(group, new Start(Thread.currentThread(), handle));
+        try {
+            handle.complete(groups.start(group));
+        } catch (RuntimeException | Error e) {
+            handle.completeExceptionally(e);
+            throw e;
+        }
+        return handle.join();
+    }
+
+    /**
+     * The threads of a replica run before its bean is complete. They must not wait for the lock of the bean factory, because
+     * its holder may wait for a reply.
+     */
+    private GroupCalls handle(String group, String calls) {
+        Start start = starts.get(group);
+        return start == null || start.thread().equals(Thread.currentThread())
+                ? beans.getBean(calls, GroupCalls.class)
+                : start.handle().join();
     }
 
     private Optional<ResolvableType[]> typeArguments(String group) {
@@ -157,7 +183,7 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 group,
                 owned(
                         ResolvableType.forClassWithGenerics(TypedGroup.class, types),
-                        () -> LateHandle.typed(() -> beans.getBean(calls, GroupCalls.class), () -> schema(group))));
+                        () -> LateHandle.typed(() -> handle(group, calls), () -> schema(group))));
     }
 
     private void register(String bean, String group, RootBeanDefinition definition) {
@@ -224,13 +250,16 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     }
 
     private ReplicatedState instance(String bean) {
-        if (beans.isCurrentlyInCreation(bean)) {
-            throw new StartFailure(
-                    "The state machine '" + bean
-                            + "' needs its own replica to be created, but the replica needs the state machine.",
-                    "Inject the TypedGroup, a @Lazy GroupCalls or an ObjectProvider, and use it only after the bean is created.");
+        Object machine;
+        try {
+            // Waits if another thread creates the bean.
+            machine = beans.getBean(bean);
+        } catch (BeanCurrentlyInCreationException e) {
+            throw bean.equals(e.getBeanName()) ? needsItsReplica(bean) : e;
         }
-        Object machine = beans.getBean(bean);
+        if (beans.isCurrentlyInCreation(bean)) {
+            throw needsItsReplica(bean);
+        }
         beans.registerDependentBean(bean, GROUPS);
         // A proxy has none of the fields, and its final methods do not reach the target.
         for (Object target = machine; target != null; target = AopProxyUtils.getSingletonTarget(target)) {
@@ -239,14 +268,10 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return (ReplicatedState) machine;
     }
 
-    /** Lets the groups close after the executors. One that awaits its tasks does so only when its bean is destroyed. */
-    void closeAfterExecutors() {
-        namesOf(GroupCalls.class, Coordination.class)
-                .forEach(handle -> namesOf(Executor.class, TaskScheduler.class)
-                        .forEach(executor -> beans.registerDependentBean(handle, executor)));
-    }
-
-    private Stream<String> namesOf(Class<?>... types) {
-        return Arrays.stream(types).flatMap(type -> Arrays.stream(beans.getBeanNamesForType(type, false, false)));
+    private static StartFailure needsItsReplica(String bean) {
+        return new StartFailure(
+                "The state machine '" + bean
+                        + "' needs its own replica to be created, but the replica needs the state machine.",
+                "Inject the TypedGroup, a @Lazy GroupCalls or an ObjectProvider, and use it only after the bean is created.");
     }
 }

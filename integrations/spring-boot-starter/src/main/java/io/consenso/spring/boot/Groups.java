@@ -26,6 +26,7 @@ interface Groups extends AutoCloseable {
     /** Returns the answer of the health endpoint. May wait a few seconds. */
     HealthReport report();
 
+    /** Calling it again has no effect. */
     @Override
     void close();
 }

@@ -50,10 +50,11 @@ final class MemberGroups implements Groups {
     private final ReplicaOptions options;
     private final AutopilotOptions steering;
     private final Path data;
+    private final long storageId;
     private final Node node;
     private final List<Autopilot> autopilots = new CopyOnWriteArrayList<>();
 
-    /** The groups that were not formed when they started, and have not been ready since. */
+    /** Without the autopilot: the groups that were not formed when they started, and have not been ready since. */
     private final Set<String> forming = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -85,11 +86,17 @@ final class MemberGroups implements Groups {
         NettyOptions.Builder network = peers.network();
         PropertyText.text("consenso.listen", properties.listen())
                 .ifPresent(address -> StartFailure.checking("consenso.listen", () -> network.listen(address)));
-        node = open(storage.build(), networkSettings.apply(network), settings.node());
+        NettyOptions applied = networkSettings.apply(network);
+        NodeOptions limits = settings.node();
+        // The storage comes first, because its message is the clearer one if the member already runs.
+        Storage opened = openStorage(storage.build());
+        storageId = opened.storageId();
+        node = open(opened, applied, limits);
         LOG.info(
-                "Consenso runs as the member {} at {}, with its data in {}",
+                "Consenso runs as the member {} at {}, {}, and has its data in {}",
                 node.self(),
                 node.transport().address(),
+                NetworkSettings.security(applied),
                 data.toAbsolutePath());
     }
 
@@ -97,9 +104,7 @@ final class MemberGroups implements Groups {
         return peers.requireMembers(property, PropertyText.ids(property, ids));
     }
 
-    /** Opens the storage first, because its message is the clearer one if the member already runs. */
-    private Node open(RocksOptions storageOptions, NettyOptions network, NodeOptions limits) {
-        Storage storage = openStorage(storageOptions);
+    private Node open(Storage storage, NettyOptions network, NodeOptions limits) {
         try {
             requireNoRenaming(((RocksStorage) storage).groups());
             return Node.start(NettyTransport.bind(network), self -> storage, limits);
@@ -125,7 +130,10 @@ final class MemberGroups implements Groups {
         } catch (UnusableStorageException e) {
             throw new StartFailure(
                     "consenso.data (" + data + ") cannot be used: " + e.problem() + ".",
-                    e.kind().advice(),
+                    e.kind().advice()
+                            + (e.kind() == UnusableStorageException.Kind.IN_USE
+                                    ? " In a test, add @InMemoryConsenso."
+                                    : ""),
                     e);
         } catch (IOException e) {
             throw new StartFailure(
@@ -173,9 +181,11 @@ final class MemberGroups implements Groups {
         try {
             Replica replica =
                     start(group, settings.customized(group, builder(group).stateMachine(machine), options));
-            if (replica.standing().phase() == Standing.Phase.MEMBER) {
+            Standing standing = replica.standing();
+            if (standing.phase() == Standing.Phase.MEMBER) {
                 hadFormedGroup = true;
-            } else if (replica.standing().phase() != Standing.Phase.OUTSIDE) {
+            } else if (standing.phase() != Standing.Phase.OUTSIDE && standing.storageId() == storageId) {
+                // A group that a repair has removed has an id of its own. It is not new, but lost.
                 forming.add(group);
             }
             return replica;
@@ -183,7 +193,8 @@ final class MemberGroups implements Groups {
             throw new StartFailure(
                     "The group '" + group + "' cannot start: " + e.getMessage() + ".",
                     "Correct the properties. consenso.engine, consenso.witnesses and the ids in consenso.members must stay as they were when "
-                            + data + " was created. To change the members, use consenso.autopilot.members.",
+                            + data
+                            + " was created. To change the members or to begin from a backup, use consenso.autopilot.members.",
                     e);
         }
     }
@@ -231,14 +242,18 @@ final class MemberGroups implements Groups {
      */
     @Override
     public Health probe() {
-        return HealthReport.probe(node, replica -> hadFormedGroup && isNew(replica));
+        if (peers.wanted().isEmpty()) {
+            return HealthReport.probe(node, replica -> hadFormedGroup && isForming(replica));
+        }
+        boolean allAreNew = node.groups().values().stream().allMatch(Replica::awaitsFounding);
+        return HealthReport.probe(node, replica -> !allAreNew && replica.awaitsFounding());
     }
 
-    private boolean isNew(Replica replica) {
+    private boolean isForming(Replica replica) {
         if (replica.health().isReady()) {
             forming.remove(replica.group());
         }
-        return peers.wanted().isPresent() ? replica.awaitsFounding() : forming.contains(replica.group());
+        return forming.contains(replica.group());
     }
 
     @Override
@@ -248,7 +263,9 @@ final class MemberGroups implements Groups {
 
     @Override
     public void close() {
-        closed.complete(true);
+        if (!closed.complete(true)) {
+            return;
+        }
         Duration leaving = autopilots.isEmpty() ? Duration.ZERO : steering.leaveTimeout();
         Shutdown.close(
                 autopilots, this::closeNode, leaving.plus(settings.properties().shutdownTimeout()));

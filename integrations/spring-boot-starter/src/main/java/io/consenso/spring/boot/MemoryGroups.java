@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ final class MemoryGroups implements Groups {
     private final ReplicaOptions options;
     private final MemoryNetwork network;
     private final List<Node> nodes = new ArrayList<>();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     MemoryGroups(List<PeerId> members, ReplicaSettings settings) {
         this.settings = settings;
@@ -147,6 +149,8 @@ final class MemoryGroups implements Groups {
 
     @Override
     public void close() {
-        Shutdown.close(nodes, network, settings.properties().shutdownTimeout());
+        if (isClosed.compareAndSet(false, true)) {
+            Shutdown.close(nodes, network, settings.properties().shutdownTimeout());
+        }
     }
 }

@@ -26,6 +26,10 @@ record NetworkSettings(String cluster, Environment environment, ObjectProvider<N
         return options;
     }
 
+    static String security(NettyOptions options) {
+        return options.usesTls() ? "with TLS" : "without TLS";
+    }
+
     static StartFailure failure(IOException cause) {
         return new StartFailure(
                 "The transport of Consenso cannot start: " + cause.getMessage() + ".",

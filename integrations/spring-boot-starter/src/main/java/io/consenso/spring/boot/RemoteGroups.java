@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,7 @@ final class RemoteGroups implements Groups {
     private final Duration shutdownTimeout;
     private final Transport transport;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
-    private volatile boolean isClosed;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** The last question for the groups of the members. The transport allows one at a time. Guarded by this. */
     private CompletableFuture<SortedSet<String>> listing = CompletableFuture.completedFuture(new TreeSet<>());
@@ -51,12 +52,13 @@ final class RemoteGroups implements Groups {
                         client.pendingMax(),
                         client.pendingBytesMax().toBytes()));
         NettyOptions.Builder network = StartFailure.checking(ADDRESSES, () -> NettyOptions.client(addresses));
+        NettyOptions applied = settings.apply(network);
         try {
-            transport = NettyTransport.bind(settings.apply(network));
+            transport = NettyTransport.bind(applied);
         } catch (IOException e) {
             throw NetworkSettings.failure(e);
         }
-        LOG.info("Consenso runs as a remote client of {}", addresses);
+        LOG.info("Consenso runs as a remote client of {}, {}", addresses, NetworkSettings.security(applied));
     }
 
     @Override
@@ -67,7 +69,7 @@ final class RemoteGroups implements Groups {
     @Override
     public void started() {
         var unused = problem()
-                .thenAccept(problem -> problem.filter(text -> !isClosed).ifPresent(LOG::warn));
+                .thenAccept(problem -> problem.filter(text -> !isClosed.get()).ifPresent(LOG::warn));
     }
 
     private synchronized CompletableFuture<Optional<String>> problem() {
@@ -111,7 +113,8 @@ final class RemoteGroups implements Groups {
 
     @Override
     public void close() {
-        isClosed = true;
-        Shutdown.close(List.copyOf(clients.values()), transport, shutdownTimeout);
+        if (isClosed.compareAndSet(false, true)) {
+            Shutdown.close(List.copyOf(clients.values()), transport, shutdownTimeout);
+        }
     }
 }

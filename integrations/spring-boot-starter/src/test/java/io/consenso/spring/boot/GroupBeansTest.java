@@ -155,11 +155,15 @@ class GroupBeansTest {
     @ReplicatedGroup(" ")
     static class Nameless extends Echo {}
 
+    @ReplicatedGroup("${group}")
+    static class Placeholder extends Echo {}
+
     @Test
     void beansThatCannotBeAGroupAreNamed() {
         assertThat(apps.failure(Tally.class, Twin.class)).contains("'twin'", "both belong to the group 'tally'");
         assertThat(apps.failure(Prototype.class)).contains("Prototype", "no singleton");
         assertThat(apps.failure(Nameless.class)).contains("Nameless", "1 to 128 characters");
+        assertThat(apps.failure(Placeholder.class, "group=echo")).contains("no placeholder");
     }
 
     static class Proxies implements BeanPostProcessor {

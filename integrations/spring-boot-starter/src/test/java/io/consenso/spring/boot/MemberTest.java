@@ -252,7 +252,7 @@ class MemberTest {
                     .as("keeps the JVM alive")
                     .anyMatch(thread -> !before.contains(thread) && !thread.isDaemon());
             assertThat(apps.failure(Tally.class, alone()))
-                    .contains("consenso.data", "Stop the node or the tool that uses it");
+                    .contains("consenso.data", "Stop the node or the tool that uses it", "@InMemoryConsenso");
         }
         assertThat(apps.failure(Tally.class, alone(), "consenso.id=b", "consenso.members=b=" + address))
                 .contains("consenso.data", "the id of the peer");

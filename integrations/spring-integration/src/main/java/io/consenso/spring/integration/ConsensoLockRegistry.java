@@ -70,6 +70,14 @@ public final class ConsensoLockRegistry implements LockRegistry {
         }
     }
 
+    /**
+     * Returns whether a thread holds or waits for a lock. To close the {@link Coordination} releases all locks, also while
+     * their threads still work.
+     */
+    public boolean isInUse() {
+        return locksInUse() > 0;
+    }
+
     int locksInUse() {
         return locals.size();
     }

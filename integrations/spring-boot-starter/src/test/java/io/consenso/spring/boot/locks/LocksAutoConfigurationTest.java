@@ -4,9 +4,13 @@ package io.consenso.spring.boot.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.GroupCalls;
 import io.consenso.coordination.service.Coordination;
 import io.consenso.runtime.Node;
+import io.consenso.shedlock.ConsensoLockProvider;
+import io.consenso.shedlock.ShedLockMachine;
 import io.consenso.spring.boot.ConsensoAutoConfiguration;
+import io.consenso.spring.boot.ReplicatedGroup;
 import io.consenso.spring.integration.ConsensoLeaderInitiator;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,16 +21,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -131,6 +139,34 @@ class LocksAutoConfigurationTest {
                                     "exportLeaderInitiator",
                                     added -> assertThat(added.isRunning()).isTrue());
                 });
+    }
+
+    static class KeepAlive {
+        // tag::keepAlive[]
+        @Bean(defaultCandidate = false)
+        @ReplicatedGroup("shedlock")
+        ShedLockMachine shedLockMachine() {
+            return new ShedLockMachine();
+        }
+
+        @Bean
+        LockProvider lockProvider(@Qualifier("shedlock") GroupCalls group, ScheduledExecutorService timer) {
+            return new KeepAliveLockProvider(new ConsensoLockProvider(group), timer);
+        }
+        // end::keepAlive[]
+
+        @Bean(destroyMethod = "shutdownNow")
+        ScheduledExecutorService timer() {
+            return Executors.newSingleThreadScheduledExecutor();
+        }
+    }
+
+    @Test
+    void anApplicationCanWrapTheProvider() {
+        app.withUserConfiguration(KeepAlive.class).run(context -> {
+            await().until(() -> lockJob(context).isPresent());
+            assertThat(lockJob(context)).isEmpty();
+        });
     }
 
     @Test
