@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,10 @@ class ReleasedApiTest {
     /** The only release with accepted breaks: the next one contradicts it. */
     private static final String FIRST = "fce074c0";
 
+    /** No release has these modules, and reading them needs their frameworks. A release that lists one fails the test. */
+    private static final Set<String> UNRELEASED =
+            Set.of("consensus-shedlock", "consensus-spring-boot-starter", "consensus-spring-integration");
+
     private static final Map<String, ApiList> CURRENT = new HashMap<>();
 
     @BeforeAll
@@ -46,6 +51,7 @@ class ReleasedApiTest {
             writeLists(Path.of(System.getProperty("consenso.api.build", ROOT.toString())), release);
         }
         List<Path> modules = publishedModules(ROOT);
+        modules.removeIf(module -> UNRELEASED.contains(moduleName(module)));
         try (ApiReader reader = new ApiReader(
                 modules.stream().map(module -> module.resolve("target/classes")).toList())) {
             for (Path module : modules) {
