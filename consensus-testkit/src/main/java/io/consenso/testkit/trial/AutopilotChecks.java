@@ -173,6 +173,11 @@ final class AutopilotChecks {
         Set<PeerId> voters = steering.committed().orElseThrow().voters();
         require(voters.equals(lists.wanted()), "the unwanted members have stopped, but the voters are still " + voters);
         cluster.restart(down);
+        // After its removal, a replica may still wait for its state machine. Only then can its process start again.
+        if (!await(() -> !operator.isClosing(), group.timeoutsToCatchUp(20))) {
+            return false;
+        }
+        require(!operator.isClosing(), "an unwanted member does not close");
         return true;
     }
 
