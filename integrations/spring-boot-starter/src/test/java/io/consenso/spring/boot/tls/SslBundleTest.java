@@ -247,7 +247,7 @@ class SslBundleTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             consenso.tls.bundle=other | There are: own
             consenso.tls.bundle=false | There are: own
             consenso.tls.bundle=      | There are: own
