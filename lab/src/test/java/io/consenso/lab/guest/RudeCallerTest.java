@@ -28,6 +28,7 @@ import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -113,8 +114,10 @@ class RudeCallerTest {
             while (replica.status().version().library() < 3) {
                 LockSupport.parkNanos(1_000_000);
             }
-            Client client = Client.open(transport, "group", ClientOptions.defaults(), new PatientHost());
+            PatientHost host = new PatientHost();
+            Client client = Client.open(transport, "group", ClientOptions.defaults(), host);
             client.propose(COMMAND).join();
+            host.stopClock();
             int sessions = replica.sessions();
             Thread.currentThread().interrupt();
 
@@ -128,13 +131,20 @@ class RudeCallerTest {
 
     /** Has no limit for waiting, so that the speed of the machine does not matter. */
     private static final class PatientHost extends ForwardingHost {
+        private volatile OptionalLong stoppedAt = OptionalLong.empty();
+
         PatientHost() {
             super(Host.system());
         }
 
+        /** Call it only when the client is connected: without time, it never repeats a frame that was dropped. */
+        void stopClock() {
+            stoppedAt = OptionalLong.of(nanoTime());
+        }
+
         @Override
         public long nanoTime() {
-            return 0;
+            return stoppedAt.orElseGet(super::nanoTime);
         }
 
         @Override
