@@ -165,6 +165,8 @@ final class FoundingCheck {
                 && (node.founderStorage == 0 || node.founderStorage == standing.storageId())) {
             node.founderStorage = standing.storageId();
             return;
+        } else if (founders.equals(standing.founders()) && isAdmitted(peer, standing.storageId())) {
+            return;
         }
         Set<PeerId> voters = standing.founders().orElseThrow().voters();
         if (voters.stream().anyMatch(voter -> seen(voter).hadPermission)
@@ -176,6 +178,19 @@ final class FoundingCheck {
         } else {
             finding.accept(new AssertionError("two groups: " + peer + " has formed another one of " + voters));
         }
+    }
+
+    /**
+     * Returns whether the log of the first group names this storage. That happens without an invitation if its leader has
+     * never met the earlier storage of the founder.
+     */
+    private boolean isAdmitted(PeerId peer, long storageId) {
+        return cluster.peers().stream()
+                .filter(other -> !other.equals(peer) && seen(other).hasGroup())
+                .flatMap(other -> cluster.replica(other).stream())
+                .map(replica -> replica.status().membership())
+                .anyMatch(
+                        members -> members.isVoter(peer) && members.member(peer).storageId() == storageId);
     }
 
     /** Returns whether a second group was formed in the one way that the manual names. */

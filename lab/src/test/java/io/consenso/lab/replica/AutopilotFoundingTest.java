@@ -190,6 +190,41 @@ class AutopilotFoundingTest extends PilotedTest {
         assertThat(cluster.halted().get(n(1))).hasMessageContaining("has begun to form a group with [n2]");
     }
 
+    @Test
+    void theLogDecidesIfFoundersKnowDifferentStoragesOfAThird() {
+        piloted(3, 1, 1, 2, 3);
+        // Only n2 meets the first storage of n1.
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        group.equals(GROUP) && ids(1, 3).containsAll(List.of(from, to))
+                                ? Verdict.DROP
+                                : Verdict.DELIVER);
+        boot(1, 2, 3);
+        runUntil(() -> phase(2) == Phase.MEMBER);
+        // Without its list, no entry names the storages yet.
+        lists.remove(n(3));
+        wipe(1);
+        simulation.network().unfilter();
+        propose(leader(), "first");
+
+        // n1 meets only the second storage of n2, and n3 knows the first.
+        wipe(2);
+        runUntil(() -> texts(n(1)).contains("first"));
+        run(10_000);
+        assertThat(phase(2)).isEqualTo(Phase.FOUNDING);
+        cluster.await(cluster.transferLeadership(leader(), n(1)), SOON);
+        run(1_000);
+
+        cluster.await(cluster.changeMembership(n(1), members -> members.withVoter(n(1), "n1")), SOON);
+        runUntil(() -> phase(2) == Phase.MEMBER);
+
+        assertThat(voterSets).containsExactly(ids(1, 2, 3));
+        cluster.crash(n(1));
+        propose(leader(), "second");
+        assertThat(texts(leader())).containsExactly("first", "second");
+    }
+
     /** The others get no confirmations. */
     private void onlyTheFirstIsAMember() {
         piloted(3, 1, 1, 2, 3);
