@@ -12,6 +12,7 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.spi.Entry;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,6 +109,30 @@ class ReplicaWitnessTest extends ReplicaTest {
         assertThat(snapshots(WITNESS).latest().orElseThrow().length()).isLessThan(100);
         cluster.crash(otherThan(leader));
         propose(leader, "with the witness");
+    }
+
+    /** The others delete each entry before the witness could answer their offer of a snapshot. */
+    @Test
+    void aWitnessCatchesUpUnderLoadWhileTheOthersKeepNoLog() {
+        options.snapshotEvery(1, 1 << 20, Duration.ofHours(1)).trailingEntries(0);
+        PeerId leader = startWithWitness(4, 1, N4);
+        LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(30), Duration.ofNanos(1_000));
+        for (PeerId peer : others(N4)) {
+            simulation.network().options(peer, N4, far);
+            simulation.network().options(N4, peer, far);
+        }
+        proposeMany(leader, 20, "before");
+        var unused = cluster.changeMembership(leader, now -> now.withWitness(N4, "n4"));
+        for (int i = 0; i < 1_000; i++) {
+            var ignored = send(leader, "during");
+            run(2);
+        }
+        assertThat(cluster.status(leader).membership().voters()).contains(N4);
+
+        long before = cluster.status(leader).commitIndex();
+        run(15_000);
+        propose(leader, "after");
+        runUntil(() -> log(leader).firstIndex() > before);
     }
 
     @Test

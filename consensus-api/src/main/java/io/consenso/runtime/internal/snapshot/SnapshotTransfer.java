@@ -174,7 +174,7 @@ public final class SnapshotTransfer {
         // The store keeps the received chunks. Requests to another peer may never be answered.
         closeWriting();
         if (fetch.isPresent() && !isFinished() && !kind.hasState()) {
-            finishWithoutData(fetch.get().meta());
+            finishWithoutData(fetch.get());
         } else if (fetch.isPresent() && !isFinished()) {
             LOG.info(
                     "{}: fetching the snapshot at {} from {}",
@@ -187,11 +187,15 @@ public final class SnapshotTransfer {
         }
     }
 
-    /** Stores an empty snapshot instead of fetching the offered one. */
-    private void finishWithoutData(SnapshotMeta meta) {
-        try (Writing empty = store.create(meta)) {
+    /**
+     * Stores an empty snapshot instead of fetching the offered one. Asks only once for the log to be kept, because another
+     * snapshot costs a witness little.
+     */
+    private void finishWithoutData(Fetch fetch) {
+        askToKeepLog(fetch, Long.MAX_VALUE);
+        try (Writing empty = store.create(fetch.meta())) {
             SnapshotHeader.newBuilder().setStyle(Style.WITNESS).build().writeDelimitedTo(empty.out());
-            restore(empty, meta);
+            restore(empty, fetch.meta());
         } catch (IOException e) {
             LOG.warn("{}: writing an empty snapshot failed; retrying", name, e);
             abandon();
@@ -308,15 +312,21 @@ public final class SnapshotTransfer {
                 && fetch.isPresent()
                 && held.equals(fetch)
                 && progress.get().role() != Role.LEADER) {
-            PeerId source = fetch.get().from();
-            FetchWindow.Chunk none = new FetchWindow.Chunk(length, 0);
-            send(source, fetch.get().meta(), none);
-            progress.get()
-                    .leader()
-                    .filter(leader -> !leader.equals(source))
-                    .ifPresent(leader -> send(leader, fetch.get().meta(), none));
+            askToKeepLog(fetch.get(), length);
             holdLane.after(HOLD_NANOS, () -> hold(fetch, length));
         }
+    }
+
+    /**
+     * @param end the length of the snapshot, or more
+     */
+    private void askToKeepLog(Fetch fetch, long end) {
+        FetchWindow.Chunk none = new FetchWindow.Chunk(end, 0);
+        send(fetch.from(), fetch.meta(), none);
+        progress.get()
+                .leader()
+                .filter(leader -> !leader.equals(fetch.from()))
+                .ifPresent(leader -> send(leader, fetch.meta(), none));
     }
 
     /**
