@@ -26,6 +26,13 @@ final class RuntimeLimitMutants {
                         ".anyMatch(confirmed::contains);",
                         "ReplicaFormationTest#aWipedReplicaAndALateOneDoNotForgetAnAcknowledgedWrite"),
                 mutant(
+                        "second-storage-admitted-at-once",
+                        "A storage that the log names in place of an earlier one waits until a write quorum has that log.",
+                        "Confirmations",
+                        "byAll && needsNoEarlierVotes(founders)",
+                        "byAll",
+                        "ReplicaFormationTest#wipedReplicasAndLateOnesDoNotForgetAWriteAfterAChange"),
+                mutant(
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
                         "StartChecks",

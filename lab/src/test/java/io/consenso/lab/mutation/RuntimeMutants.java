@@ -431,8 +431,8 @@ final class RuntimeMutants {
                         "adopted-peer-keeps-its-acknowledgements",
                         "Acknowledgements of a peer do not count after it has lost its storage.",
                         "LostStorage",
-                        "onReplaced.accept(from);",
-                        "",
+                        "confirmations.remove(from); onReplaced.accept(from);",
+                        "confirmations.remove(from);",
                         "ReplicaFaultTest#s41_aReplacedDiskRejoinsWhenItsOperatorAllowsIt"),
                 mutant(
                         "unreadable-block-ordered",

@@ -6,11 +6,13 @@ import static io.consenso.runtime.internal.wire.Envelope.Kind.CONFIG_MISMATCH;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.HELLO_CONFIRMED;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_MISMATCH;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_REPLACED;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.paxos.Paxos;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -99,6 +101,52 @@ class ReplicaFormationTest extends ReplicaTest {
             assertThat(log(wiped).lastIndex()).isZero();
             assertThat(texts(N1)).containsExactly("acknowledged", "second");
         }
+    }
+
+    /** The late voters meet only the second storages of the wiped ones, and their first change of the members names these. */
+    @Test
+    void wipedReplicasAndLateOnesDoNotForgetAWriteAfterAChange() {
+        // Only this engine can vote for an entry without having the earlier ones.
+        prepare(5, 1, Paxos.engine());
+        PeerId n4 = cluster.peer(4);
+        PeerId n5 = cluster.peer(5);
+        cluster.formWithout(n4, n5);
+        List.of(N1, N2, N3).forEach(peer -> node(peer).start());
+        propose(cluster.awaitLeader(SOON), "acknowledged");
+        run(5_000);
+        cluster.formWithout();
+        for (PeerId wiped : List.of(N1, N2)) {
+            cluster.crash(wiped);
+            node(wiped).disk().wipe();
+            restart(wiped);
+        }
+        // Only n3 and n4 get the write.
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        !to.equals(n4) && new String(frame.toArray(), ISO_8859_1).contains("acknowledged")
+                                ? Verdict.DROP
+                                : Verdict.DELIVER);
+        node(n4).start();
+        node(n5).start();
+        run(10_000);
+        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), n4), SOON);
+        run(1_000);
+        cluster.await(cluster.changeMembership(n4, members -> members.withVoter(n4, "n4")), SOON);
+        run(20_000);
+
+        cluster.crash(N3);
+        cluster.crash(n4);
+        simulation.network().unfilter();
+        run(20_000);
+        assertThat(cluster.leader()).isEmpty();
+
+        restart(N3);
+        restart(n4);
+        propose(n5, "second");
+        assertThat(texts(n5)).containsExactly("acknowledged", "second");
+        runUntil(() -> texts(N1).equals(texts(n5)) && texts(N2).equals(texts(n5)));
+        assertThat(cluster.halted()).isEmpty();
     }
 
     /**

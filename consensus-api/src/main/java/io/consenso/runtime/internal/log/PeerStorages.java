@@ -92,6 +92,20 @@ public final class PeerStorages {
     }
 
     /**
+     * Returns whether the log names another storage of a founder than this replica has met, although the founder was never
+     * removed. That happens if the leader has met only the later storage.
+     */
+    public boolean isSuperseded(PeerId peer, Membership founders) {
+        PeerStorage first = peers.get(peer);
+        return first != null
+                && isListed(peer)
+                && founders.contains(peer)
+                && membership.orElseThrow().member(peer).number()
+                        == founders.member(peer).number()
+                && first.getStorageId() != addressOf(peer);
+    }
+
+    /**
      * Returns whether the log says which storage of the peer counts. It always does for a replica that may count votes.
      * Only a replica that waits to be added must accept any storage, because its leader may be newer than its log.
      */

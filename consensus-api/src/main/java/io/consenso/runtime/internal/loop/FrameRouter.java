@@ -230,7 +230,9 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                         from, Headers.parse(content, StorageMismatch.parser()).header());
             case STORAGE_REPLACED -> lostStorage.onStorageReplaced(from, envelope.storageId(), introduction(content));
             case HELLO -> {
-                formation.onHello(from, envelope.storageId(), introduction(content));
+                Introduction hello = introduction(content);
+                lostStorage.beforeHello(from, hello);
+                formation.onHello(from, envelope.storageId(), hello);
                 current.beginIfMember();
             }
             case HELLO_CONFIRMED -> {

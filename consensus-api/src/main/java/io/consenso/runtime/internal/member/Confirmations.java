@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.Introduction;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -22,16 +23,26 @@ final class Confirmations {
     /** The peers in {@code confirmed} that were members of the group when they sent the confirmation. */
     private final Set<PeerId> confirmedByMembers = new HashSet<>();
 
+    /** The peers in {@code confirmedByMembers} whose log had a change of the members. */
+    private final Set<PeerId> confirmedAfterChange = new HashSet<>();
+
+    /** Whether a peer has known an earlier storage of this replica, and confirms this one only because its log names it. */
+    private boolean supersedes;
+
     Confirmations(ReplicaContext context, GroupSetup<?> setup, StoredState stored) {
         this.context = context;
         this.setup = setup;
         this.stored = stored;
     }
 
-    void add(PeerId peer, boolean isOfMember) {
+    void add(PeerId peer, boolean isOfMember, Introduction confirmation) {
         confirmed.add(peer);
+        supersedes |= confirmation.getSuperseded();
         if (isOfMember) {
             confirmedByMembers.add(peer);
+            if (confirmation.getMembershipIndex() > 0) {
+                confirmedAfterChange.add(peer);
+            }
         }
     }
 
@@ -39,10 +50,14 @@ final class Confirmations {
     void remove(PeerId peer) {
         confirmed.remove(peer);
         confirmedByMembers.remove(peer);
+        confirmedAfterChange.remove(peer);
     }
 
     /** Returns whether the peer need not be asked again. */
     boolean contains(PeerId peer) {
+        if (supersedes) {
+            return confirmedAfterChange.contains(peer);
+        }
         return (context.replaceLostStorage() ? confirmedByMembers : confirmed).contains(peer);
     }
 
@@ -58,7 +73,16 @@ final class Confirmations {
         }
         // If the operator has confirmed the loss, fewer confirmations are sufficient. They must come from members,
         // because a new replica does not have the committed entries.
-        return byAll || (context.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
+        return (byAll && needsNoEarlierVotes(founders))
+                || (context.replaceLostStorage() && confirmedByMembers.size() >= confirmationsToReturn(founders));
+    }
+
+    /**
+     * Returns whether the group can do without the votes of an earlier storage. It can when a write quorum of the others has
+     * the log up to the change that named this storage. A vote for the change is not enough, because a log can have gaps.
+     */
+    private boolean needsNoEarlierVotes(Membership founders) {
+        return !supersedes || confirmedAfterChange.size() >= setup.engine().writeQuorum(founders);
     }
 
     /**

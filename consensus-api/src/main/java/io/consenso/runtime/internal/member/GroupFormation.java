@@ -179,7 +179,7 @@ public final class GroupFormation {
         addresses.onIntroduction(from, introduction.getAddressesMap());
         invitations.answered(from, storageId);
         boolean isOfMember = introduction.getMember() && !fence.isOther(from, storageId);
-        confirmations.add(from, isOfMember);
+        confirmations.add(from, isOfMember, introduction);
         if (isOfMember && !setup.kind().hasState() && isMember() && peers.isListed(from)) {
             context.identity().learn(introduction.getGroupId());
         }

@@ -81,6 +81,14 @@ public final class Introductions {
     }
 
     Frame own(long replacedStorageId, long number) {
+        return frame(introduction(replacedStorageId, number));
+    }
+
+    private static Frame frame(Introduction.Builder introduction) {
+        return Frame.of(Headers.encode(introduction.build()));
+    }
+
+    private Introduction.Builder introduction(long replacedStorageId, long number) {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(stored.isMember())
                 .setMembershipIndex(stored.peers().membershipIndex())
@@ -89,7 +97,14 @@ public final class Introductions {
                 .setInvitation(number)
                 .putAllAddresses(addresses.toSend());
         group().ifPresent(introduction::setGroup);
-        return Frame.of(Headers.encode(introduction.build()));
+        return introduction;
+    }
+
+    /** Returns whether the log has admitted a later storage of this founder than the one that this replica has met. */
+    boolean isSuperseded(PeerId peer) {
+        return stored.founders()
+                .filter(members -> stored.peers().isSuperseded(peer, members))
+                .isPresent();
     }
 
     private Optional<GroupConfig> group() {
@@ -106,7 +121,7 @@ public final class Introductions {
         }
         List<FrameSender.Prepared<?>> taken = new ArrayList<>();
         toConfirm.forEach((peer, number) -> {
-            Frame confirmation = own(0, number);
+            Frame confirmation = frame(introduction(0, number).setSuperseded(isSuperseded(peer)));
             taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, confirmation));
         });
         toConfirm.clear();

@@ -99,6 +99,13 @@ public final class LostStorage {
         introductions.replace(from, lostId);
     }
 
+    /** Forgets the promises of a founder's earlier storage, before this replica confirms the one that the log names. */
+    public void beforeHello(PeerId from, Introduction introduction) {
+        if (!introduction.getMember() && introductions.isSuperseded(from)) {
+            onReplaced.accept(from);
+        }
+    }
+
     /**
      * Handles a report that the peer has lost its storage and restarts with a new one, as its operator has confirmed.
      */
