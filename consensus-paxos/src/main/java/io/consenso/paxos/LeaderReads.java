@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.paxos.Peers.Peer;
+import java.util.function.ToLongFunction;
 
 /**
  * Serves the linearizable reads of one leader. A read waits for a round of heartbeats that prevents any election, or
@@ -55,6 +56,13 @@ final class LeaderReads implements ReadRounds.Answers {
         confirm();
     }
 
+    /** Grants the reads that the recorded votes confirm. */
+    void voted() {
+        if (rounds.isOpen()) {
+            confirm();
+        }
+    }
+
     /** Follows a change of the voters. Call this in every poll, before {@link #open}. */
     void beforePoll() {
         checkQuorums();
@@ -65,8 +73,8 @@ final class LeaderReads implements ReadRounds.Answers {
     }
 
     /** Starts a round for the waiting reads, or grants them by the lease. */
-    void open() {
-        if (rounds.open()) {
+    void open(long nextSlot) {
+        if (rounds.open(nextSlot)) {
             heartbeat();
             confirm();
         }
@@ -85,10 +93,21 @@ final class LeaderReads implements ReadRounds.Answers {
 
     private void confirm() {
         checkQuorums();
-        long round = node.quorums()
-                .reachedAgainstElections(peer -> peer.equals(node.self()) ? rounds.newest() : peers.get(peer).round);
-        lease.confirmed(round);
-        rounds.confirm(round);
+        // A vote does not extend the lease, because it does not keep the voter from helping another replica to lead.
+        lease.confirmed(reached(peer -> peer.round));
+        if (rounds.isOpen()) {
+            rounds.confirm(reached(this::answeredRound));
+        }
+    }
+
+    private long answeredRound(Peer peer) {
+        return Math.max(peer.round, rounds.answeredBy(peer.votedTo));
+    }
+
+    private long reached(ToLongFunction<Peer> round) {
+        return node.quorums()
+                .reachedAgainstElections(
+                        peer -> peer.equals(node.self()) ? rounds.newest() : round.applyAsLong(peers.get(peer)));
     }
 
     void refuseAll() {

@@ -242,6 +242,7 @@ final class Leading extends Phase {
             }
         }
         retransmission.afterVotes(from, accepted.slots());
+        reads.voted();
     }
 
     private void voted(PeerId voter, long slot) {
@@ -377,7 +378,7 @@ final class Leading extends Phase {
         reads.beforePoll();
         if (hasAuthority()) {
             // Heartbeats for reads must not restart the timer, because only its end repeats lost messages.
-            reads.open();
+            reads.open(nextSlot);
         }
         if (open.isEmpty()) {
             replication.sendChosen();

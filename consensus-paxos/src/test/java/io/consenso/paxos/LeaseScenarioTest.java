@@ -51,4 +51,19 @@ class LeaseScenarioTest extends LeaseContract<Message> {
         assertThat(harness.poll().progress().reads()).isEmpty();
         assertThat(harness.poll().progress().role()).isEqualTo(Role.LEADER);
     }
+
+    /** Only a heartbeat keeps a voter from helping another replica to lead. */
+    @Test
+    void aVoteConfirmsAReadButGivesNoLease() {
+        EngineHarness harness = new EngineHarness();
+        harness.options = OPTIONS;
+        harness.lead().pollAndPersist();
+        harness.engine().readByLease(1);
+        harness.poll();
+        harness.propose("after").pollAndPersist();
+        harness.receive(N2, EngineHarness.accepted(harness.ballot(), 1));
+        assertThat(harness.poll().progress().reads()).containsExactly(new ReadGrant(1, 0));
+        harness.engine().readByLease(2);
+        assertThat(harness.poll().progress().reads()).isEmpty();
+    }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>election</b>: a phase 1 quorum sent promises for the leader's own ballot
  *   <li><b>read round</b>: a leader grants a read, its own or a follower's, only after enough voters have answered a
- *       heartbeat that was sent after the read request, in the leader's own ballot. Enough means that no other replica
- *       can have been elected without one of them
+ *       heartbeat or a proposal that was first sent after the read request, in the leader's own ballot. Enough means
+ *       that no other replica can have been elected without one of them
  *   <li><b>read probe</b>: a replica that is not the leader grants a read only if the leader answered it, or if it
  *       asked enough voters after the read request. Enough means that nothing can have been chosen without one of them.
  *       The read index covers all slots that they hold
@@ -55,6 +55,7 @@ public final class PaxosQuorums implements EngineObserver<Message> {
         final Map<Long, Long> readsAsked = new HashMap<>();
         final Map<String, Long> requests = new HashMap<>();
         final Map<Long, Long> roundsSent = new HashMap<>();
+        final Map<Long, Long> slotsSent = new HashMap<>();
         final Map<PeerId, Long> answered = new TreeMap<>();
         final Map<Long, Probe> probes = new HashMap<>();
         long toldIndex = -1;
@@ -63,7 +64,7 @@ public final class PaxosQuorums implements EngineObserver<Message> {
             this.voters = voters;
         }
 
-        /** Returns the peers that answered a heartbeat sent at this moment or later, and this replica. */
+        /** Returns the peers that answered a heartbeat or a proposal of this moment or later, and this replica. */
         Set<PeerId> heardSince(PeerId self, long moment) {
             Set<PeerId> heard = new TreeSet<>();
             answered.forEach((peer, at) -> {
@@ -182,6 +183,10 @@ public final class PaxosQuorums implements EngineObserver<Message> {
             reader.requests.putIfAbsent(from + " " + request.request(), ++event);
         } else if (message instanceof Message.HeartbeatReply reply && reply.ballot() == reader.leads) {
             reader.answered.merge(from, reader.roundsSent.getOrDefault(reply.round(), 0L), Math::max);
+        } else if (message instanceof Message.Accepted votes && votes.ballot() == reader.leads) {
+            votes.slots()
+                    .forEach(slots ->
+                            reader.answered.merge(from, reader.slotsSent.getOrDefault(slots.last(), 0L), Math::max));
         } else if (message instanceof Message.ReadIndexReply reply) {
             reader.toldIndex = Math.max(reader.toldIndex, reply.index());
         } else if (message instanceof Message.ReadProbeReply reply) {
@@ -201,6 +206,7 @@ public final class PaxosQuorums implements EngineObserver<Message> {
             checkElected(self, progress);
             reader.leads = progress.epoch();
             reader.roundsSent.clear();
+            reader.slotsSent.clear();
             reader.answered.clear();
         }
         progress.reads().forEach(grant -> checkGrant(self, reader, progress, grant));
@@ -223,6 +229,8 @@ public final class PaxosQuorums implements EngineObserver<Message> {
     private void asks(PeerId self, Reader reader, Message message) {
         if (message instanceof Message.Heartbeat heartbeat) {
             reader.roundsSent.putIfAbsent(heartbeat.round(), ++event);
+        } else if (message instanceof Message.Accept accept && accept.ballot() == reader.leads) {
+            accept.entries().forEach(entry -> reader.slotsSent.putIfAbsent(entry.index(), ++event));
         } else if (message instanceof Message.ReadProbe probe) {
             reader.probes.computeIfAbsent(probe.probe(), asked -> new Probe(self, ++event));
         }

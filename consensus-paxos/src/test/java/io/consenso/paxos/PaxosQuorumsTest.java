@@ -81,6 +81,17 @@ class PaxosQuorumsTest {
     }
 
     @Test
+    void aReadByAVoteForAnEarlierProposal() {
+        group.elects(N1, B1, N2);
+        group.turn(N1)
+                .sendsNow(N2, EngineHarness.accept(B1, 0, EngineHarness.noop(1, B1)))
+                .done();
+        quorums.readAsked(N1, 7);
+        quorums.received(N1, N2, EngineHarness.accepted(B1, 1));
+        assertFound("read round", () -> group.turn(N1).grants(7, 0).poll());
+    }
+
+    @Test
     void aReadByAnAnswerInAnotherBallot() {
         group.elects(N1, B1, N2);
         quorums.readAsked(N1, 7);

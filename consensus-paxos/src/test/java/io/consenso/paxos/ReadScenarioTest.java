@@ -208,6 +208,20 @@ class ReadScenarioTest {
     }
 
     @Test
+    void onlyAProposalFromAfterAReadConfirmsIt() {
+        EngineHarness harness = new EngineHarness().lead();
+        harness.propose("before").pollAndPersist();
+        harness.engine().read(1);
+        harness.poll();
+        harness.propose("after").pollAndPersist();
+        Ready<Message> ready =
+                harness.receive(N2, accepted(harness.ballot(), 1)).poll();
+        assertThat(ready.progress().reads()).isEmpty();
+        ready = harness.receive(N2, accepted(harness.ballot(), 2)).poll();
+        assertThat(ready.progress().reads()).containsExactly(new ReadGrant(1, 0));
+    }
+
+    @Test
     void p21_answersUnderAnEarlierBallotConfirmNoRead() {
         EngineHarness harness = new EngineHarness().lead();
         harness.pollAndPersist();

@@ -243,7 +243,7 @@ final class Leader extends RaftRole {
             confirmReads();
         }
         // A leader knows the commit index only after it has committed an entry of its own term (6.4, step 1).
-        if (node().commitIndex() >= noopIndex && reads.open()) {
+        if (node().commitIndex() >= noopIndex && reads.open(node().log().lastIndex() + 1)) {
             heartbeat();
             confirmReads();
         }
@@ -286,6 +286,9 @@ final class Leader extends RaftRole {
     private void advance(PeerId from, long index) {
         if (replication.accepted(from, index)) {
             commit();
+            if (reads.isOpen()) {
+                confirmReads();
+            }
         }
     }
 
@@ -301,7 +304,11 @@ final class Leader extends RaftRole {
     }
 
     private void confirmReads() {
-        reads.confirm(replication.majorityReached(PeerProgress::round, reads.newest()));
+        reads.confirm(replication.majorityReached(this::answeredRound, reads.newest()));
+    }
+
+    private long answeredRound(PeerProgress peer) {
+        return Math.max(peer.round(), reads.answeredBy(peer.match()));
     }
 
     /**

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>election</b>: a majority sent votes for the leader, in its own term (3.4)
  *   <li><b>candidacy</b>: a candidate reports the last entry of its log correctly (3.6.1)
  *   <li><b>read round</b>: a leader grants a read, its own or a follower's, only after a majority has answered a
- *       heartbeat that was sent after the read request, in the leader's own term (6.4)
+ *       heartbeat that was sent, or an entry that was appended, after the read request, in the leader's own term (6.4)
  * </ul>
  */
 @SuppressWarnings("exports") // the messages are this engine's own
@@ -50,13 +50,18 @@ public final class RaftQuorums implements EngineObserver<Message> {
         final Map<Long, Long> readsAsked = new HashMap<>();
         final Map<String, Long> requests = new HashMap<>();
         final Map<Long, Long> roundsSent = new HashMap<>();
+        final Map<Long, Long> entriesAppended = new HashMap<>();
         final Map<PeerId, Long> answered = new TreeMap<>();
 
         Server(Membership membership) {
             this.membership = membership;
         }
 
-        /** Returns the peers that answered a heartbeat sent at this moment or later, and this server. */
+        void stored(PeerId peer, long index) {
+            answered.merge(peer, entriesAppended.getOrDefault(index, 0L), Math::max);
+        }
+
+        /** Returns the peers that answered a heartbeat or an entry of this moment or later, and this server. */
         Set<PeerId> heardSince(PeerId self, long moment) {
             Set<PeerId> heard = new TreeSet<>();
             answered.forEach((peer, at) -> {
@@ -99,6 +104,10 @@ public final class RaftQuorums implements EngineObserver<Message> {
         } else if (message instanceof Message.HeartbeatReply reply && reply.term() == server.leads) {
             long sent = server.roundsSent.getOrDefault(reply.round(), 0L);
             server.answered.merge(from, sent, Math::max);
+        } else if (message instanceof Message.AppendAccepted reply && reply.term() == server.leads) {
+            server.stored(from, reply.match());
+        } else if (message instanceof Message.SnapshotInstalled reply && reply.term() == server.leads) {
+            server.stored(from, reply.index());
         }
     }
 
@@ -111,6 +120,7 @@ public final class RaftQuorums implements EngineObserver<Message> {
             checkElected(self, progress);
             server.leads = progress.epoch();
             server.roundsSent.clear();
+            server.entriesAppended.clear();
             server.answered.clear();
         }
         if (isLeader) {
@@ -126,6 +136,9 @@ public final class RaftQuorums implements EngineObserver<Message> {
                 server.roundsSent.putIfAbsent(heartbeat.round(), ++event);
             }
         }
+        ready.persist().entries().stream()
+                .filter(entry -> entry.epoch() == server.leads)
+                .forEach(entry -> server.entriesAppended.putIfAbsent(entry.index(), ++event));
         // Reads that this poll grants were confirmed before it, by the members of the last poll.
         server.membership = progress.membership();
         if (progress.role() == Role.CANDIDATE) {

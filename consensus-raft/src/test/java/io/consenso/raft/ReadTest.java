@@ -54,6 +54,20 @@ class ReadTest {
     }
 
     @Test
+    void onlyAnEntryFromAfterAReadConfirmsIt() {
+        EngineHarness harness = new EngineHarness().leadCommitted();
+        harness.propose("before").pollAndPersist();
+        harness.engine().read(1);
+        harness.poll();
+        harness.propose("after").pollAndPersist();
+        Ready<Message> ready =
+                harness.receive(N2, new Message.AppendAccepted(1, 2)).poll();
+        assertThat(ready.progress().reads()).isEmpty();
+        ready = harness.receive(N2, new Message.AppendAccepted(1, 3)).poll();
+        assertThat(ready.progress().reads()).containsExactly(new ReadGrant(1, 1));
+    }
+
+    @Test
     void steppingDownRefusesReads() {
         EngineHarness harness = new EngineHarness().leadCommitted();
         harness.engine().read(1);

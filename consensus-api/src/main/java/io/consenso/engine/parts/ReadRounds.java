@@ -18,6 +18,9 @@ import java.util.function.LongSupplier;
  * rounds are numbered within a leadership. A confirmed round also confirms all earlier ones. All reads that are waiting
  * when a round starts share that round. While the leader has a valid {@link ReadLease}, reads that trust it need
  * no round.
+ *
+ * <p>The acknowledgement of an entry that was created after a round started also answers that round. Such
+ * acknowledgements keep a leader in office, so it must not depend on heartbeats alone for its reads.
  */
 @Internal
 public final class ReadRounds {
@@ -55,7 +58,7 @@ public final class ReadRounds {
         void refuse(Reader reader);
     }
 
-    private record Round(long number, long readIndex, List<Reader> readers) {}
+    private record Round(long number, long readIndex, long nextIndex, List<Reader> readers) {}
 
     /**
      * Creates an object that is used for one leadership.
@@ -103,8 +106,10 @@ public final class ReadRounds {
     /**
      * Starts a round for all waiting reads, unless too many rounds are open. Returns whether a round was started, so
      * that the caller must send heartbeats. If the lease is valid and all reads trust it, grants them instead.
+     *
+     * @param nextIndex the index from which on this leader has not created any entry yet
      */
-    public boolean open() {
+    public boolean open(long nextIndex) {
         if (waiting.isEmpty()) {
             return false;
         }
@@ -118,9 +123,31 @@ public final class ReadRounds {
             return false;
         }
         newest++;
-        open.add(new Round(newest, readIndex.getAsLong(), waiting));
+        open.add(new Round(newest, readIndex.getAsLong(), nextIndex, waiting));
         waiting = new ArrayList<>();
         return true;
+    }
+
+    /** @deprecated Pass {@code nextIndex}. No entry answers a round that this starts. */
+    @Deprecated
+    public boolean open() {
+        return open(Long.MAX_VALUE);
+    }
+
+    /** Returns whether a round waits for answers. */
+    public boolean isOpen() {
+        return !open.isEmpty();
+    }
+
+    /** Returns the newest open round that the acknowledgement of this leader's entry answers; 0 if there is none. */
+    public long answeredBy(long index) {
+        long answered = 0;
+        for (Round round : open) {
+            if (round.nextIndex() <= index) {
+                answered = round.number();
+            }
+        }
+        return answered;
     }
 
     /** Grants the reads of this round and of all earlier ones. Called when a majority has answered the round. */

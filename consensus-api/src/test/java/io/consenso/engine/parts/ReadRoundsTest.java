@@ -41,7 +41,7 @@ class ReadRoundsTest {
     void waitingReadsShareOneRound() {
         reads.add(1);
         reads.add(N2, 42);
-        assertThat(reads.open()).isTrue();
+        assertThat(reads.open(10)).isTrue();
         assertThat(reads.newest()).isEqualTo(1);
         assertThat(answers).isEmpty();
         reads.confirm(1);
@@ -49,8 +49,17 @@ class ReadRoundsTest {
     }
 
     @Test
+    void anEntryAnswersTheRoundsThatStartedBeforeIt() {
+        reads.add(1);
+        reads.open(10);
+        reads.add(2);
+        reads.open(12);
+        assertThat(List.of(9, 10, 11, 12)).map(reads::answeredBy).containsExactly(0L, 1L, 1L, 2L);
+    }
+
+    @Test
     void noRoundStartsWithoutReads() {
-        assertThat(reads.open()).isFalse();
+        assertThat(reads.open(10)).isFalse();
         assertThat(reads.newest()).isZero();
     }
 
@@ -58,7 +67,7 @@ class ReadRoundsTest {
     @Test
     void readIndexIsTakenAtTheStartOfTheRound() {
         reads.add(1);
-        reads.open();
+        reads.open(10);
         chosen = 9;
         reads.confirm(1);
         assertThat(answers).containsExactly("self:1 at 5");
@@ -67,11 +76,11 @@ class ReadRoundsTest {
     @Test
     void earlierRoundDoesNotConfirmARead() {
         reads.add(1);
-        reads.open();
+        reads.open(10);
         reads.add(2);
         reads.confirm(1);
         assertThat(answers).containsExactly("self:1 at 5");
-        reads.open();
+        reads.open(10);
         reads.confirm(1);
         assertThat(answers).hasSize(1);
         reads.confirm(2);
@@ -81,10 +90,10 @@ class ReadRoundsTest {
     @Test
     void roundConfirmsEarlierRounds() {
         reads.add(1);
-        reads.open();
+        reads.open(10);
         chosen = 6;
         reads.add(2);
-        reads.open();
+        reads.open(10);
         reads.confirm(2);
         assertThat(answers).containsExactly("self:1 at 5", "self:2 at 6");
     }
@@ -93,13 +102,13 @@ class ReadRoundsTest {
     void readsWaitWhileTwoRoundsAreOpen() {
         for (int read = 1; read <= 2; read++) {
             reads.add(read);
-            assertThat(reads.open()).isTrue();
+            assertThat(reads.open(10)).isTrue();
         }
         reads.add(3);
         reads.add(4);
-        assertThat(reads.open()).isFalse();
+        assertThat(reads.open(10)).isFalse();
         reads.confirm(1);
-        assertThat(reads.open()).isTrue();
+        assertThat(reads.open(10)).isTrue();
         assertThat(reads.newest()).isEqualTo(3);
         reads.confirm(3);
         assertThat(answers).containsExactly("self:1 at 5", "self:2 at 5", "self:3 at 5", "self:4 at 5");
@@ -108,13 +117,13 @@ class ReadRoundsTest {
     @Test
     void refuseAllRefusesEachReadOnce() {
         reads.add(1);
-        reads.open();
+        reads.open(10);
         reads.add(N2, 42);
         reads.refuseAll();
         assertThat(answers).containsExactly("self:1 refused", "n2:42 refused");
         reads.refuseAll();
         reads.confirm(1);
         assertThat(answers).hasSize(2);
-        assertThat(reads.open()).isFalse();
+        assertThat(reads.open(10)).isFalse();
     }
 }

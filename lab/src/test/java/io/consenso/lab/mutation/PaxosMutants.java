@@ -566,8 +566,22 @@ final class PaxosMutants {
                         "read-without-a-round",
                         "A leader answers a read after a quorum has confirmed that it still leads.",
                         "LeaderReads",
-                        "rounds.confirm(round);",
+                        "rounds.confirm(reached(this::answeredRound));",
                         "rounds.confirm(rounds.newest());"),
+                mutant(
+                        "read-confirmed-by-an-earlier-proposal",
+                        "A vote confirms a read only if the proposal was made after the read.",
+                        "Leading",
+                        "reads.open(nextSlot);",
+                        "reads.open(nextSlot - 1);",
+                        "ReadScenarioTest#onlyAProposalFromAfterAReadConfirmsIt"),
+                mutant(
+                        "lease-extended-by-a-vote",
+                        "Only the answer to a heartbeat extends the lease.",
+                        "LeaderReads",
+                        "lease.confirmed(reached(peer -> peer.round));",
+                        "lease.confirmed(reached(this::answeredRound));",
+                        "LeaseScenarioTest#aVoteConfirmsAReadButGivesNoLease"),
                 mutant(
                         "read-confirmed-by-too-few",
                         "A read needs so many confirmations that no other replica can be elected without one of these voters.",

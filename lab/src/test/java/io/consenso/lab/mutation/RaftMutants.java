@@ -398,8 +398,8 @@ final class RaftMutants {
                         "reads-before-the-no-op",
                         "A leader serves no read before an entry of its own term is committed (6.4).",
                         "Leader",
-                        "node().commitIndex() >= noopIndex && reads.open()",
-                        "reads.open()"),
+                        "node().commitIndex() >= noopIndex && reads.open(",
+                        "reads.open("),
                 mutant(
                         "no-op-left-out",
                         "A leader starts its term with a no-op (6.4, 3.6.2).",
@@ -413,8 +413,15 @@ final class RaftMutants {
                         "read-without-a-round",
                         "A leader answers a read after a majority has confirmed that it still leads (6.4).",
                         "Leader",
-                        "reads.confirm(replication.majorityReached(PeerProgress::round, reads.newest()));",
+                        "reads.confirm(replication.majorityReached(this::answeredRound, reads.newest()));",
                         "reads.confirm(reads.newest());"),
+                mutant(
+                        "read-confirmed-by-an-earlier-entry",
+                        "An acknowledgement confirms a read only if the entry was appended after the read.",
+                        "Leader",
+                        "reads.open(node().log().lastIndex() + 1)",
+                        "reads.open(node().log().lastIndex())",
+                        "ReadTest#onlyAnEntryFromAfterAReadConfirmsIt"),
                 mutant(
                         "read-confirmed-by-an-earlier-round",
                         "A read is confirmed only by a round that started after it (6.4).",
