@@ -149,6 +149,30 @@ class ReplicaFormationTest extends ReplicaTest {
         assertThat(cluster.halted()).isEmpty();
     }
 
+    @Test
+    void aSecondStorageThatWaitsDoesNotCauseElectionsAgainAndAgain() {
+        prepare(3, 1);
+        cluster.formWithout(N3);
+        List.of(N1, N2).forEach(peer -> node(peer).start());
+        runUntil(() -> cluster.leader().isPresent());
+        cluster.formWithout();
+        cluster.crash(N1);
+        node(N1).disk().wipe();
+        restart(N1);
+        node(N3).start();
+        run(20_000);
+        cluster.await(cluster.transferLeadership(cluster.leader().orElseThrow(), N3), SOON);
+        run(1_000);
+        simulation.network().cutOneWay(N2, N1);
+        cluster.await(cluster.changeMembership(N3, members -> members.withVoter(N3, "n3")), SOON);
+        cluster.await(cluster.transferLeadership(N3, N2), SOON);
+        run(20_000);
+
+        long epoch = cluster.status(N2).epoch();
+        run(40_000);
+        assertThat(cluster.status(N2).epoch()).isEqualTo(epoch);
+    }
+
     /**
      * All replicas were up from the start, but two of them were never connected. As above, the replica with the write
      * is down.

@@ -10,6 +10,8 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.IdentityCodec;
 import io.consenso.runtime.proto.Introduction;
 import io.consenso.runtime.proto.StorageMismatch;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,9 @@ public final class LostStorage {
     private final Confirmations confirmations;
     private final Runnable beforeReplaced;
     private final Consumer<PeerId> onReplaced;
+
+    /** The founders whose earlier storage the engine has forgotten. Forgetting can cost an election. */
+    private final Set<PeerId> superseded = new HashSet<>();
 
     /**
      * @param beforeReplaced called before a peer's lost storage is replaced
@@ -101,7 +106,7 @@ public final class LostStorage {
 
     /** Forgets the promises of a founder's earlier storage, before this replica confirms the one that the log names. */
     public void beforeHello(PeerId from, Introduction introduction) {
-        if (!introduction.getMember() && introductions.isSuperseded(from)) {
+        if (!introduction.getMember() && introductions.isSuperseded(from) && superseded.add(from)) {
             onReplaced.accept(from);
         }
     }
