@@ -11,7 +11,7 @@ engine: raft
 
 image:
   repository: localhost/kv
-  tag: 0.1.0
+  tag: 0.4.0
   pullPolicy: IfNotPresent
   pullSecrets: []
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.*;
 
 /**
- * Writes the content of sample.zip to the directory in its argument. Run it with the jars of fce074c0, and leave
+ * Writes the content of sample.zip to the directory in its argument. Run it with the jars of 0.1, and leave
  * RocksDB's files LOG*, OPTIONS* and IDENTITY out of the archive. FormatOneSample describes the result.
  */
 class WriteSample {

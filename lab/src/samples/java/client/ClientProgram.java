@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Uses the key-value store through the remote client of f99a2ee3, across a change of the leader, and takes a backup.
+ * Uses the key-value store through the remote client of 0.2, across a change of the leader, and takes a backup.
  * The arguments are the address of a member and the file for the backup.
  */
 public final class ClientProgram {

@@ -48,7 +48,7 @@ public record Backup(long index, long length, int checksum) {
      * What an intact backup contains.
      *
      * @param index the last log entry in it
-     * @param group the name of the group. Empty in a backup that f99a2ee3 has written
+     * @param group the name of the group. Empty in a backup that 0.2 has written
      * @param identity the ids of the group and of its history. Empty if the group did not have version 3 of the library
      */
     public record Description(long index, Optional<String> group, Optional<GroupIdentity> identity) {

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A recorded run of the machine of fce074c0. The head of {@code format1-runs.txt} describes the lines.
+ * A recorded run of the machine of 0.1. The head of {@code format1-runs.txt} describes the lines.
  *
  * @param name identifies the run in messages
  * @param entries the log; each entry is a command or the end of a session

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The machine reads the commands and snapshots that the machine of fce074c0 has stored. */
+/** The machine reads the commands and snapshots that the machine of 0.1 has stored. */
 class Format1Test {
     private static final String PROMISE =
             "Promise 2: what a released build has stored opens, whole, in every later build";

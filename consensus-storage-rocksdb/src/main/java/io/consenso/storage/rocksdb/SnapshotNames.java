@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names, lists and opens snapshot files. New names are ASCII. Builds up to f99a2ee3 write the digits of their locale in
+ * Names, lists and opens snapshot files. New names are ASCII. Builds up to 0.2 write the digits of their locale in
  * the file name encoding of their process, and this process may have another one.
  */
 @Internal

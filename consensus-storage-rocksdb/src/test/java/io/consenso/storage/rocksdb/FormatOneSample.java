@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The directory that {@code format-1/WriteSample.java} wrote with fce074c0, which was then killed. */
+/** The directory that {@code format-1/WriteSample.java} wrote with 0.1, which was then killed. */
 final class FormatOneSample {
     static final PeerId SELF = PeerId.of("a");
     static final RocksOptions OPTIONS =

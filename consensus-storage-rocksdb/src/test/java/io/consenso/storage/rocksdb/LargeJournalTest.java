@@ -32,7 +32,7 @@ final class LargeJournalTest {
                         .build());
     }
 
-    /** f99a2ee3 gives each file a sixteenth of the journal. */
+    /** 0.2 gives each file a sixteenth of the journal. */
     private void assertReopensWithAFileOf(long bytes) throws IOException {
         try (RocksStorage storage = open(16 << 20)) {
             Writes.append(storage, 1, 21);

@@ -88,7 +88,7 @@ final class LockNode {
         // end::start[]
     }
 
-    /** The build fce074c0 gave its storage and its group the name of the cluster. */
+    /** Release 0.1 gave its storage and its group the name of the cluster. */
     private boolean isOfFirstRelease() throws IOException {
         Path identity = settings.data().resolve("STORAGE");
         return Files.exists(identity)

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Gives each system its classes: those of this build, of another build of Consenso, or of the other libraries. The
  * classes of this package always come first, so that the same code measures all systems. Therefore they must use only
- * API that f99a2ee3 has.
+ * API that 0.2 has.
  */
 final class Builds {
     private static final String PACKAGE = Builds.class.getPackageName().replace('.', '/');

@@ -14,7 +14,7 @@ import io.consenso.storage.rocksdb.state.Tables;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Consenso with a {@link RocksStateMachine} that applies each {@link RandomPut}. It does not run with f99a2ee3. */
+/** Consenso with a {@link RocksStateMachine} that applies each {@link RandomPut}. It does not run with 0.2. */
 final class ConsensoRocksSystem extends ConsensoSystem.Tuned {
     @Override
     public String settings() {

@@ -57,7 +57,7 @@ public final class ManyGroups implements Callable<Integer> {
             names = "--systems",
             split = ",",
             description = "Compares the groups that write in these systems, each in a new JVM: consenso-raft, "
-                    + "consenso-paxos, sofa-jraft. consenso-raft@f99a2ee3 is that release.")
+                    + "consenso-paxos, sofa-jraft. consenso-raft@0.2 is that release.")
     private List<String> systems;
 
     @Option(names = "--rounds", defaultValue = "3", description = "How often --systems are measured; 3 by default.")

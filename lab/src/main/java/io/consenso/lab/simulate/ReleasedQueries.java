@@ -7,11 +7,11 @@ import io.consenso.Bytes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 
-/** Lets a coordination machine of this build answer queries like one of f99a2ee3. */
+/** Lets a coordination machine of this build answer queries like one of 0.2. */
 public final class ReleasedQueries {
     private ReleasedQueries() {}
 
-    /** Returns the query without the fields that f99a2ee3 does not know. */
+    /** Returns the query without the fields that 0.2 does not know. */
     public static Bytes knownPart(Bytes query) {
         CoordinationQuery parsed;
         try {

@@ -23,21 +23,21 @@ record Builds(String released, Path current) {
     private static final int NO_HISTORY = 3;
 
     /**
-     * Builds a released commit with {@code lab/old-build}. If the history of the repository is missing, the scenario does
+     * Builds a release, such as 0.3, with {@code lab/old-build}. If the history of the repository is missing, the scenario does
      * not run, or fails if the variable {@code CI} is set.
      */
-    static Builds of(String commit, Path launcher) throws IOException, InterruptedException, Smoke.NotRun {
+    static Builds of(String release, Path launcher) throws IOException, InterruptedException, Smoke.NotRun {
         Path script = launcher.resolveSibling("../lab/old-build").normalize();
-        Process building = new ProcessBuilder(script.toString(), commit)
+        Process building = new ProcessBuilder(script.toString(), release)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String printed = new String(building.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         int exit = building.waitFor();
         if (exit == NO_HISTORY && System.getenv("CI") == null) {
-            throw new Smoke.NotRun("the history of the repository lacks " + commit);
+            throw new Smoke.NotRun("the history of the repository lacks " + release);
         }
         if (exit != 0) {
-            throw new IllegalStateException("lab/old-build " + commit + " failed with exit code " + exit);
+            throw new IllegalStateException("lab/old-build " + release + " failed with exit code " + exit);
         }
         return new Builds(printed, launcher.toAbsolutePath());
     }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The nodes of fce074c0, which have storage format 1, are replaced by the current build with the same flags while
+ * The nodes of 0.1, which have storage format 1, are replaced by the current build with the same flags while
  * clients write. The two builds refuse each other's connections. The old nodes serve clients while they have the
  * majority, and the new ones when all of them run.
  */
@@ -25,7 +25,7 @@ final class MigrationScenario implements Smoke.Scenario {
 
     @Override
     public String name() {
-        return "upgrade from fce074c0, " + (isAtOnce ? "after kill -9 of all nodes" : "node by node");
+        return "upgrade from 0.1, " + (isAtOnce ? "after kill -9 of all nodes" : "node by node");
     }
 
     @Override
@@ -35,7 +35,7 @@ final class MigrationScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        Builds builds = Builds.of("fce074c0", launcher);
+        Builds builds = Builds.of("0.1", launcher);
         try (SmokeCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
             AtomicLong acknowledged = new AtomicLong();

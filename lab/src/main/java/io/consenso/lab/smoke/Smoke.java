@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import io.consenso.Version;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
 import java.io.IOException;
@@ -59,7 +60,8 @@ public final class Smoke implements Callable<Integer> {
                 new MachineScenario(hangSeconds),
                 new FullDiskScenario(),
                 new MembersScenario(),
-                new UpgradeScenario(),
+                new UpgradeScenario("0.2", new Version(1, 1)),
+                new UpgradeScenario("0.3", new Version(3, 2)),
                 new LostMajorityScenario(),
                 new LockScenario(),
                 new MigrationScenario(false),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import io.consenso.Version;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
 import java.io.IOException;
@@ -14,27 +15,37 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
 /**
- * The nodes of f99a2ee3 are replaced by the current build, one after the other, while clients write. Each build leads
+ * The nodes of a release are replaced by the current build, one after the other, while clients write. Each build leads
  * the other and sends it snapshots. One node returns to the old build before the version of the group rises, and is
- * refused after it. At the end, a remote client of f99a2ee3 uses the upgraded group.
+ * refused after it. At the end, a remote client of the release uses the upgraded group.
  */
 final class UpgradeScenario implements Smoke.Scenario {
     private static final int WRITERS = 4;
     private static final int LIBRARY = ReplicaOptions.defaults().libraryVersion();
+    private static final int LIBRARY_THAT_COMPRESSES = 2;
     private static final String COMPRESS = "--compress-snapshots";
     private static final String INSTALLED = "snapshot installed";
 
     /** A value that an uncompressed snapshot contains as it is. */
     private static final String TEXT = "text ".repeat(200);
 
+    private final String release;
+    private final Version released;
+
+    /** @param released the version of a group of {@code examples/kv} whose nodes all run the release */
+    UpgradeScenario(String release, Version released) {
+        this.release = release;
+        this.released = released;
+    }
+
     @Override
     public String name() {
-        return "upgrade from f99a2ee3";
+        return "upgrade from " + release;
     }
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        Builds builds = Builds.of("f99a2ee3", launcher);
+        Builds builds = Builds.of(release, launcher);
         try (SmokeCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
             try (Jedis jedis = cluster.awaitLeader().connect()) {
@@ -50,7 +61,7 @@ final class UpgradeScenario implements Smoke.Scenario {
                 Smoke.print(
                         "  all nodes upgraded; longest pause without an acknowledged write: %d ms",
                         pauses.takeMillis());
-                upgrade.refuseOldBuild();
+                upgrade.startOldBuild();
                 upgrade.raiseApplication();
                 load.awaitAcknowledged(1_000);
             }
@@ -61,7 +72,7 @@ final class UpgradeScenario implements Smoke.Scenario {
     }
 
     /** The steps, in their order. */
-    private static final class Upgrade {
+    private final class Upgrade {
         private final SmokeCluster cluster;
         private final Builds builds;
         private final Path data;
@@ -69,7 +80,7 @@ final class UpgradeScenario implements Smoke.Scenario {
         private final NodeProcess b;
         private final NodeProcess c;
 
-        /** The current build with all that the old one lacks: a format of the library, and a version of commands. */
+        /** The current build with all that 0.2 lacks: a format of the library, and a version of commands. */
         private final Map<String, String> upgraded;
 
         Upgrade(SmokeCluster cluster, Builds builds, Path data) {
@@ -91,35 +102,42 @@ final class UpgradeScenario implements Smoke.Scenario {
             // Only new builds can send it the snapshot.
             c.stop();
             startFromSnapshot(c, Builds.RELEASED);
-            requireVersion(1, 1);
+            requireVersion(released.library(), released.application());
         }
 
         void holdAndGoBack() throws Exception {
             cluster.transferTo(b);
-            restart(a, builds.currentWith(COMPRESS, "--library-version=1"));
+            restart(a, builds.currentWith(COMPRESS, "--library-version=" + released.library()));
             restart(c, upgraded);
             awaitSnapshotsAfter(b.number("commit_index"));
-            requireVersion(1, 1);
-            requireSnapshot(c, false);
+            requireVersion(released.library(), released.application());
+            requireSnapshot(c, released.library() >= LIBRARY_THAT_COMPRESSES);
             start(c, upgraded);
             restart(a, Builds.RELEASED);
         }
 
         void raiseLibrary() throws Exception {
-            restart(a, builds.currentWith(COMPRESS, "--supported-version=1"));
+            restart(a, builds.currentWith(COMPRESS, "--supported-version=" + released.application()));
             awaitEverywhere("library_version", LIBRARY);
-            requireVersion(LIBRARY, 1);
+            requireVersion(LIBRARY, released.application());
             awaitSnapshotsAfter(b.number("commit_index"));
             requireSnapshot(b, true);
             startFromSnapshot(b, upgraded);
         }
 
-        void refuseOldBuild() throws Exception {
+        /** The old build is refused if the version has risen. Otherwise it reads all that the current one has written. */
+        void startOldBuild() throws Exception {
             a.stop();
+            if (released.library() == LIBRARY) {
+                startFromSnapshot(a, Builds.RELEASED);
+                a.stop();
+                return;
+            }
             a.start(Builds.RELEASED);
             cluster.await("the end of the old build", () -> !a.isRunning());
-            if (a.timesLogged("the group uses version 1 of the application and version " + LIBRARY + " of the library")
-                    == 0) {
+            String reason = "the group uses version " + released.application() + " of the application and version "
+                    + LIBRARY + " of the library";
+            if (a.timesLogged(reason) == 0) {
                 throw new IllegalStateException("the log of " + a.id() + " does not say why it did not start");
             }
         }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A remote client uses a group whose log ends with commands of the coordination service of fce074c0. */
+/** A remote client uses a group whose log ends with commands of the coordination service of 0.1. */
 class Format1LogTest {
     /** Asks for the lock "a" with a lease of one second. */
     private static final Bytes ENTER =

@@ -24,7 +24,7 @@ import net.jqwik.api.Property;
 
 /** Gives any text to the public parsers. What they accept must mean the same when it is written again. */
 class TextProperties {
-    /** The addresses that f99a2ee3 accepts. */
+    /** The addresses that 0.2 accepts. */
     private static final Pattern RELEASED = Pattern.compile("(\\[[^\\[\\]/\\s]+]|[^\\[\\]/\\s:]+):\\d{1,5}");
 
     @Property(tries = 500)
