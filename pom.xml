@@ -100,6 +100,8 @@
     <!-- The integrations are compiled against the oldest supported lines, and run on the newest ones too. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot.newest.version>4.2.0</spring-boot.newest.version>
+    <!-- That of the oldest supported Spring Boot. The same jar runs on Spring Integration 7. -->
+    <spring-integration.version>6.5.10</spring-integration.version>
     <!-- The last version that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

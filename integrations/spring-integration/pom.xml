@@ -14,11 +14,6 @@
   <name>Consenso :: Spring Integration</name>
   <description>Locks and leader election for Spring Integration</description>
 
-  <properties>
-    <!-- That of the oldest supported Spring Boot. The same jar runs on Spring Integration 7. -->
-    <spring-integration.version>6.5.10</spring-integration.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.consenso</groupId>

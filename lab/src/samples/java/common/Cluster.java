@@ -52,6 +52,24 @@ final class Cluster {
             Function<String, ReplicatedState> states,
             Consumer<Replica.Builder> settings)
             throws IOException {
+        launch(id, peers, sessionTtl, states, builder -> {
+            settings.accept(builder);
+            return builder.start();
+        });
+    }
+
+    /** Starts a replica in a way of its own. */
+    interface Launcher {
+        Replica start(Replica.Builder builder) throws IOException;
+    }
+
+    void launch(
+            String id,
+            Map<PeerId, InetSocketAddress> peers,
+            Duration sessionTtl,
+            Function<String, ReplicatedState> states,
+            Launcher launcher)
+            throws IOException {
         Release node = new Release(PeerId.of(id), peers, draft.directory().resolve(id));
         nodes.put(id, node);
         replicas.put(id, new TreeMap<>());
@@ -59,8 +77,7 @@ final class Cluster {
             Replica.Builder builder = node.replica(group, sessionTtl)
                     .engine(draft.protocol().engine(Protocol.ELECTION_TIMEOUT))
                     .stateMachine(states.apply(group));
-            settings.accept(builder);
-            replicas.get(id).put(group, builder.start());
+            replicas.get(id).put(group, launcher.start(builder));
         }
     }
 

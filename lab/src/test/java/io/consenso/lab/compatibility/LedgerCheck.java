@@ -5,6 +5,9 @@ package io.consenso.lab.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
+import io.consenso.EventPosition;
+import io.consenso.FeedEvent;
+import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.runtime.Backup;
@@ -21,8 +24,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
 
-/** Checks samples of a {@link Ledger}: each command with all its fields, the members and the sessions. */
+/** Checks samples of a {@link Ledger}: each command with all its fields, the members, ids, sessions, timers and events. */
 final class LedgerCheck {
     private final Path sample;
     private final Expected expected;
@@ -39,7 +45,7 @@ final class LedgerCheck {
 
     void checkDirectories() throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.startAndCheck(Ledger::of);
+            nodes.startAndCheck(DiskLedger::of);
             checkAndWrite(nodes);
         }
         checkRestart();
@@ -48,12 +54,13 @@ final class LedgerCheck {
     void checkBackup() throws Exception {
         try (InputStream in = Files.newInputStream(sample.resolve("backup"));
                 Storage storage = StorageCheck.open(sample, expected, "a")) {
-            assertThat(Backup.restore(in, storage, "active", PeerId.of("a")).index())
+            assertThat(Backup.restore(in, storage, expected.text("groups"), PeerId.of("a"))
+                            .index())
                     .as("the index of the backup")
                     .isEqualTo(expected.number("backup index"));
         }
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(Ledger::of);
+            nodes.start(DiskLedger::of);
             checkAndWrite(nodes);
         }
         checkRestart();
@@ -66,13 +73,14 @@ final class LedgerCheck {
             for (String id : nodes.membersWithState()) {
                 write(nodes.replica(id, group), group);
             }
+            checkTimers(nodes.replica("a", group), group);
         }
     }
 
     /** The node a restores a snapshot of today. The others restore their old one, and a log of both builds. */
     private void checkRestart() throws Exception {
         try (SampleNodes nodes = new SampleNodes(sample, expected)) {
-            nodes.start(Ledger::of);
+            nodes.start(DiskLedger::of);
             for (String group : lines.keySet()) {
                 checkState(nodes, group);
             }
@@ -87,6 +95,22 @@ final class LedgerCheck {
                     .isNotEmpty()
                     .containsExactlyElementsOf(lines.get(group));
             checkMembers(replica.status().membership(), id, group);
+            checkIdentity(replica, id, group);
+            if (group.equals(DiskLedger.GROUP) && !isRestored()) {
+                checkEvents(replica, id, group);
+            }
+            checkVersion(nodes, id, group);
+        }
+    }
+
+    /** A founder that has never run holds the version of its group down until it starts. */
+    private void checkVersion(SampleNodes nodes, String id, String group) throws Exception {
+        Replica replica = nodes.replica(id, group);
+        if (nodes.runsLateFounder()) {
+            Waiting.until(
+                    "the version of group " + group + " rises on " + id,
+                    () -> replica.status().version().application() == SampleNodes.VERSION);
+        } else {
             expected.find("version/" + group)
                     .ifPresent(version -> assertThat(replica.status().version().application())
                             .as("the version of group %s on %s", group, id)
@@ -104,6 +128,65 @@ final class LedgerCheck {
                                 members.member(PeerId.of(member)).address())
                         .as("the address of %s on %s", member, id)
                         .isEqualTo(address));
+    }
+
+    /** A restored group has a new history, whose feed begins empty. */
+    private boolean isRestored() {
+        return expected.find("backup index").isPresent();
+    }
+
+    private void checkIdentity(Replica replica, String id, String group) {
+        expected.find("group id/" + group).ifPresent(groupId -> {
+            GroupIdentity identity = replica.identity().orElseThrow();
+            assertThat(identity.groupId())
+                    .as("the id of group %s on %s", group, id)
+                    .hasToString(groupId);
+            assertThat(identity.historyId() != expected.number("history id/" + group))
+                    .as("group %s has a new history on %s", group, id)
+                    .isEqualTo(isRestored());
+        });
+    }
+
+    private void checkEvents(Replica replica, String id, String group) throws Exception {
+        List<String> events = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        int count = lines.get(group).size();
+        replica.events(EventPosition.FIRST).subscribe(new Flow.Subscriber<FeedEvent<Bytes>>() {
+            @Override
+            public void onSubscribe(Flow.Subscription subscription) {
+                subscription.request(count);
+            }
+
+            @Override
+            public void onNext(FeedEvent<Bytes> event) {
+                events.add(event.value().toUtf8());
+                if (events.size() == count) {
+                    done.complete(null);
+                }
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                done.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onComplete() {
+                done.complete(null);
+            }
+        });
+        Waiting.get(done);
+        assertThat(events).as("the events of group %s on %s", group, id).isEqualTo(lines.get(group));
+    }
+
+    private void checkTimers(Replica replica, String group) throws Exception {
+        for (Map.Entry<String, String> timer :
+                expected.below("timer/" + group + "/").entrySet()) {
+            String line = Waiting.get(replica.propose(Bytes.ofUtf8(DiskLedger.CANCEL + timer.getKey())))
+                    .toUtf8();
+            assertThat(line).as("whether the timer %s is set", timer.getKey()).endsWith(", " + timer.getValue());
+            lines.get(group).add(line);
+        }
     }
 
     /** The owners of the old sessions are gone, so only a new snapshot shows the replies that they would get. */

@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node of {@code examples/lock-service} starts with the flags and the directory of each released build. */
 @Tag("process")
@@ -27,7 +29,7 @@ class LockExampleTest {
     @Test
     void continuesTheTokensOfFormat1() throws Exception {
         continuesTheTokens(
-                "fce074c0",
+                "0.1",
                 "--peers=a=" + LocalCluster.freePorts(1).get(0),
                 "--data=" + data.resolve("a"),
                 "--file=" + data.resolve(LockService.FILE),
@@ -35,10 +37,11 @@ class LockExampleTest {
                 "--parent=" + ProcessHandle.current().pid());
     }
 
-    @Test
-    void continuesTheTokensOfFormat2() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2", "0.3"})
+    void continuesTheTokensOfFormat2(String release) throws Exception {
         String address = "127.0.0.1:" + LocalCluster.freePorts(1).get(0);
-        continuesTheTokens("f99a2ee3", "--peers=a=" + address, "--listen=" + address, "--data=" + data);
+        continuesTheTokens(release, "--peers=a=" + address, "--listen=" + address, "--data=" + data);
     }
 
     private void continuesTheTokens(String release, String... flags) throws Exception {

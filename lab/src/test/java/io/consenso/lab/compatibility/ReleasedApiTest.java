@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the public API of the published modules with the lists of the released builds. Never edit a list. This
  * command writes the lists of a new release from its jars:
  *
- * <pre>./mvnw -Dquick -pl lab -am package -Dtest=ReleasedApiTest -Dconsenso.api.release=COMMIT</pre>
+ * <pre>./mvnw -Dquick -pl lab -am package -Dtest=ReleasedApiTest -Dconsenso.api.release=NUMBER</pre>
  *
  * With {@code -Dconsenso.api.build=DIRECTORY} it takes the jars of another checkout.
  */
@@ -32,15 +31,10 @@ class ReleasedApiTest {
             "Promise 1: a program written against a released build keeps working in every later one.";
 
     private static final Path ROOT = Path.of("..");
-    private static final Path RELEASED = Path.of("src/test/resources/released");
     private static final String INTEGRATIONS = "integrations";
 
     /** The only release with accepted breaks: the next one contradicts it. */
-    private static final String FIRST = "fce074c0";
-
-    /** No release has these modules, and reading them needs their frameworks. A release that lists one fails the test. */
-    private static final Set<String> UNRELEASED =
-            Set.of("consensus-shedlock", "consensus-spring-boot-starter", "consensus-spring-integration");
+    private static final String FIRST = "0.1";
 
     private static final Map<String, ApiList> CURRENT = new HashMap<>();
 
@@ -51,7 +45,6 @@ class ReleasedApiTest {
             writeLists(Path.of(System.getProperty("consenso.api.build", ROOT.toString())), release);
         }
         List<Path> modules = publishedModules(ROOT);
-        modules.removeIf(module -> UNRELEASED.contains(moduleName(module)));
         try (ApiReader reader = new ApiReader(
                 modules.stream().map(module -> module.resolve("target/classes")).toList())) {
             for (Path module : modules) {
@@ -60,15 +53,8 @@ class ReleasedApiTest {
         }
     }
 
-    static List<String> releases() throws IOException {
-        return list(RELEASED, ".*").stream()
-                .filter(release -> Files.isDirectory(release.resolve("api")))
-                .map(ReleasedApiTest::name)
-                .toList();
-    }
-
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("io.consenso.lab.compatibility.Releases#all")
     void keepsTheApiOf(String release) throws IOException {
         List<String> breaks = breaks(release);
         if (release.equals(FIRST)) {
@@ -100,13 +86,18 @@ class ReleasedApiTest {
 
     @Test
     void hasTheListsOfAllReleasedModules() throws IOException {
-        assertThat(list(RELEASED.resolve(FIRST + "/api"), ".*")).as(PROMISE).hasSize(7);
-        assertThat(list(RELEASED.resolve("f99a2ee3/api"), ".*")).as(PROMISE).hasSize(9);
+        Map<String, Integer> modules = new HashMap<>();
+        for (String release : Releases.all()) {
+            modules.put(
+                    release,
+                    list(Releases.directory(release).resolve("api"), ".*").size());
+        }
+        assertThat(modules).as(PROMISE).isEqualTo(Map.of("0.1", 7, "0.2", 9, "0.3", 13));
     }
 
     private static List<String> breaks(String release) throws IOException {
         List<String> breaks = new ArrayList<>();
-        for (Path file : list(RELEASED.resolve(release).resolve("api"), ".*\\.txt")) {
+        for (Path file : list(Releases.directory(release).resolve("api"), ".*\\.txt")) {
             String module = name(file).replace(".txt", "");
             ApiList current = CURRENT.getOrDefault(module, new ApiList(Map.of()));
             for (String found : ApiRules.breaks(ApiList.parse(Files.readString(file)), current)) {
@@ -117,7 +108,7 @@ class ReleasedApiTest {
     }
 
     private static List<String> acceptedBreaks() throws IOException {
-        return Files.readAllLines(RELEASED.resolve(FIRST).resolve("api-breaks.txt")).stream()
+        return Files.readAllLines(Releases.directory(FIRST).resolve("api-breaks.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
     }
@@ -130,7 +121,7 @@ class ReleasedApiTest {
             assertThat(found).as("the jar of %s", module).hasSize(1);
             jars.add(found.get(0));
         }
-        Path lists = Files.createDirectories(RELEASED.resolve(release).resolve("api"));
+        Path lists = Files.createDirectories(Releases.directory(release).resolve("api"));
         try (ApiReader reader = new ApiReader(jars)) {
             for (int i = 0; i < jars.size(); i++) {
                 Files.writeString(

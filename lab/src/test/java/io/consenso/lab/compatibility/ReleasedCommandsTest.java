@@ -10,32 +10,40 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the commands, flags, routes and metrics of this build with those of the released builds. Each released build
- * has printed its own lists, which never change.
+ * Compares the commands, flags, properties, routes and metrics of this build with those of the released builds. Each
+ * released build has printed its own lists, which never change.
  */
 class ReleasedCommandsTest {
     private static final String PROMISE = "Promise 1: a program written against a released build keeps working in "
             + "every later one, with its commands, flags, metrics and routes. Restore what this build has changed";
-    private static final Path RELEASED = Path.of("src", "test", "resources", "released");
 
     @Test
     void scriptsKeepTheirCommandsAndFlags() throws Exception {
-        assertKept("commands.txt", OfferedCommands.in(Path.of("..")));
+        assertKept("commands.txt", "0.1", OfferedCommands.in(Path.of("..")));
     }
 
     @Test
     void theKeyValueStoreKeepsItsCommandsFieldsRoutesAndMetrics(@TempDir Path data) throws IOException {
-        assertKept("kv.txt", OfferedByKv.list(data));
+        assertKept("kv.txt", "0.1", OfferedByKv.list(data));
     }
 
     @Test
     void metersKeepTheirNamesTypesAndTags() throws IOException {
-        assertKept("meters.txt", OfferedMeters.list());
+        assertKept("meters.txt", "0.2", OfferedMeters.list());
+    }
+
+    @Test
+    void theStarterKeepsItsPropertiesWithTheirTypesAndDefaults() throws IOException {
+        assertKept("properties.txt", "0.3", OfferedProperties.in(Path.of("..")));
+    }
+
+    @Test
+    void theChartKeepsItsValues() throws IOException {
+        assertKept("chart.txt", "0.3", OfferedChartValues.in(Path.of("..")));
     }
 
     @Test
@@ -47,17 +55,12 @@ class ReleasedCommandsTest {
                 .containsExactly("gone: kv --a", "new: kv requires --a");
     }
 
-    private static void assertKept(String name, Set<String> offered) throws IOException {
-        List<Path> lists;
-        try (Stream<Path> builds = Files.list(RELEASED)) {
-            lists = builds.map(build -> build.resolve(name))
-                    .filter(Files::exists)
-                    .toList();
-        }
-        assertThat(lists).contains(RELEASED.resolve("f99a2ee3").resolve(name));
-        for (Path list : lists) {
+    private static void assertKept(String name, String firstRelease, Set<String> offered) throws IOException {
+        List<String> all = Releases.all();
+        for (String release : all.subList(all.indexOf(firstRelease), all.size())) {
+            Path list = Releases.directory(release).resolve(name);
             assertThat(breaks(Files.readAllLines(list), offered))
-                    .as("%s since %s", PROMISE, list.getParent().getFileName())
+                    .as("%s since %s", PROMISE, release)
                     .isEmpty();
         }
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code Replica.builder()}, with a transport that has only the methods of fce074c0. */
+/** Tests {@code Replica.builder()}, with a transport that has only the methods of 0.1. */
 @SuppressWarnings("deprecation")
 class ReplicaWithoutNodeTest {
     private static final PeerId SELF = PeerId.of("a");

@@ -17,19 +17,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 import org.tukaani.xz.XZInputStream;
 
 /**
  * An archive that a released build has written with {@code lab/write-samples}. It has a directory for each node, and
  * the file {@code expected.txt}.
  *
- * @param release the commit of the build
+ * @param release the number of the release
  * @param name the program that wrote it, and the engine
  * @param checksum the SHA-256 of the archive when it was written
  */
 record Sample(String release, String name, String checksum) {
-    static final Path ROOT = Path.of("src/test/resources/released");
     static final String SUFFIX = ".tar.xz";
 
     private static final int BLOCK_BYTES = 512;
@@ -38,21 +36,17 @@ record Sample(String release, String name, String checksum) {
     /** Returns the samples that the lists of checksums name. */
     static List<Sample> all() throws IOException {
         List<Sample> samples = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(ROOT, 2)) {
-            for (Path list :
-                    files.filter(file -> file.endsWith("SHA256SUMS")).sorted().toList()) {
-                String release = ROOT.relativize(list).getName(0).toString();
-                for (String line : Files.readAllLines(list)) {
-                    String[] words = line.split("  ", 2);
-                    samples.add(new Sample(release, words[1].replace(SUFFIX, ""), words[0]));
-                }
+        for (String release : Releases.all()) {
+            for (String line : Files.readAllLines(Releases.directory(release).resolve("SHA256SUMS"))) {
+                String[] words = line.split("  ", 2);
+                samples.add(new Sample(release, words[1].replace(SUFFIX, ""), words[0]));
             }
         }
         return samples;
     }
 
     Path archive() {
-        return ROOT.resolve(release).resolve(name + SUFFIX);
+        return Releases.directory(release).resolve(name + SUFFIX);
     }
 
     /** Checks that the archive is unchanged, and unpacks it into the directory. */
@@ -64,17 +58,22 @@ record Sample(String release, String name, String checksum) {
         try (DataInputStream tar =
                 new DataInputStream(new XZInputStream(new BufferedInputStream(Files.newInputStream(archive()))))) {
             for (byte[] header = tar.readNBytes(BLOCK_BYTES); header[0] != 0; header = tar.readNBytes(BLOCK_BYTES)) {
-                // The fields of a tar header: the name, the length in octal digits, and the type.
-                Path path = directory.resolve(new String(header, 0, 100, UTF_8).trim());
-                int length = Integer.parseInt(new String(header, 124, 12, UTF_8).trim(), 8);
+                // The fields of a tar header: the name, the length in octal digits, the type, and the target of a link.
+                Path path = directory.resolve(field(header, 0, 100));
+                int length = Integer.parseInt(field(header, 124, 12), 8);
                 switch (header[156]) {
                     case '5' -> Files.createDirectories(path);
                     case '0' -> copy(tar, length, path);
-                    default -> throw new IOException(path + " is neither a file nor a directory");
+                    case '1' -> Files.createLink(path, directory.resolve(field(header, 157, 100)));
+                    default -> throw new IOException(path + " is no file, hard link or directory");
                 }
                 tar.skipNBytes(Math.floorMod(-length, BLOCK_BYTES));
             }
         }
+    }
+
+    private static String field(byte[] header, int offset, int length) {
+        return new String(header, offset, length, UTF_8).trim();
     }
 
     /** Leaves holes for zeros, which make up most of a journal. */

@@ -4,6 +4,8 @@ package io.consenso.lab.compatibility;
 
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.autopilot.Autopilot;
+import io.consenso.autopilot.WantedMembers;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +29,7 @@ final class SampleNodes implements AutoCloseable {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
 
     /** The version that the programs of the samples declare, where their build has versions. */
-    private static final int VERSION = 2;
+    static final int VERSION = 2;
 
     private final Path sample;
     private final Expected expected;
@@ -35,6 +38,10 @@ final class SampleNodes implements AutoCloseable {
     private final Map<String, Storage> storages = new HashMap<>();
     private final Map<List<String>, Replica> replicas = new HashMap<>();
     private final Map<List<String>, ReplicatedState> states = new HashMap<>();
+    private final List<Autopilot> autopilots = new ArrayList<>();
+
+    /** The founders without which the group was formed, while they stay away. */
+    private List<String> absent = List.of();
 
     SampleNodes(Path sample, Expected expected) {
         this.sample = sample;
@@ -43,6 +50,7 @@ final class SampleNodes implements AutoCloseable {
 
     /** Starts the members for the first time. Checks the storage of each node before the nodes reach each other. */
     void startAndCheck(Function<String, ReplicatedState> newState) throws Exception {
+        absent = expected.words("formed without");
         for (String id : expected.words("left")) {
             try (Storage storage = StorageCheck.open(sample, expected, id)) {
                 StorageCheck.check(storage, expected, id);
@@ -67,7 +75,7 @@ final class SampleNodes implements AutoCloseable {
         }
     }
 
-    /** Starts the members. */
+    /** Starts the members, also those that have never run. */
     void start(Function<String, ReplicatedState> newState) throws IOException {
         network.connect();
         for (String id : members()) {
@@ -79,12 +87,23 @@ final class SampleNodes implements AutoCloseable {
     }
 
     private Node open(String id) throws IOException {
-        Set<PeerId> peers = expected.words("joined").contains(id) ? Set.of(PeerId.of(id)) : peers("founders");
-        String address = expected.find("address/" + id).orElse(id);
+        boolean knowsOnlyItself =
+                expected.words("joined").contains(id) || expected.find("wanted").isPresent();
+        Set<PeerId> peers = knowsOnlyItself ? Set.of(PeerId.of(id)) : peers("founders");
         Storage storage = StorageCheck.open(sample, expected, id);
         storages.put(id, storage);
-        nodes.push(Node.start(network.transport(PeerId.of(id), address, peers), self -> storage));
+        nodes.push(Node.start(network.transport(PeerId.of(id), address(id), peers), self -> storage));
         return nodes.getFirst();
+    }
+
+    private String address(String id) {
+        return expected.find("wanted").stream()
+                .flatMap(wanted -> Stream.of(wanted.split(",", -1)))
+                .filter(member -> member.startsWith(id + "="))
+                .map(member -> member.substring(id.length() + 1))
+                .findFirst()
+                .or(() -> expected.find("address/" + id))
+                .orElse(id);
     }
 
     private void start(Node node, String group, ReplicatedState state) throws IOException {
@@ -96,19 +115,36 @@ final class SampleNodes implements AutoCloseable {
                 .options(ReplicaOptions.builder()
                         .requestTimeout(Waiting.LIMIT)
                         .version(VERSION)
+                        .compressSnapshots(expected.find("compressed").isPresent())
                         .build());
-        Replica replica = (expected.words("joined").contains(id) ? builder.join() : builder).start();
-        replicas.put(List.of(id, group), replica);
+        replicas.put(List.of(id, group), start(id, builder));
         states.put(List.of(id, group), state);
+    }
+
+    private Replica start(String id, Replica.Builder builder) throws IOException {
+        if (expected.find("wanted").isPresent()) {
+            Autopilot autopilot = Autopilot.start(builder, WantedMembers.of(expected.text("wanted")));
+            autopilots.add(autopilot);
+            return autopilot.replica();
+        }
+        if (!expected.words("formed without").contains(id)) {
+            builder.formWithout(peers("formed without"));
+        }
+        return (expected.words("joined").contains(id) ? builder.join() : builder).start();
     }
 
     private Set<PeerId> peers(String key) {
         return expected.words(key).stream().map(PeerId::of).collect(Collectors.toSet());
     }
 
+    /** Returns whether a founder runs without which the group was formed. */
+    boolean runsLateFounder() {
+        return absent.isEmpty() && !expected.words("formed without").isEmpty();
+    }
+
     List<String> members() {
         return Stream.concat(expected.words("founders").stream(), expected.words("joined").stream())
-                .filter(id -> !expected.words("left").contains(id))
+                .filter(id -> !expected.words("left").contains(id) && !absent.contains(id))
                 .toList();
     }
 
@@ -134,6 +170,7 @@ final class SampleNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (network) {
+            Autopilot.closeAll(autopilots);
             while (!nodes.isEmpty()) {
                 nodes.pop().close();
             }

@@ -42,8 +42,8 @@ class StoredDataTest {
         List<Sample> samples = Sample.all();
         assertThat(samples.stream().collect(Collectors.groupingBy(Sample::release, Collectors.counting())))
                 .as(PROMISE + " The number of samples of each release")
-                .isEqualTo(Map.of("fce074c0", 12L, "f99a2ee3", 20L));
-        try (Stream<Path> files = Files.walk(Sample.ROOT)) {
+                .isEqualTo(Map.of("0.1", 12L, "0.2", 20L, "0.3", 36L));
+        try (Stream<Path> files = Files.walk(Releases.ROOT)) {
             assertThat(files.filter(file -> file.toString().endsWith(Sample.SUFFIX)))
                     .as(PROMISE + " The archives and their checksums")
                     .containsExactlyInAnyOrderElementsOf(
@@ -93,6 +93,8 @@ class StoredDataTest {
             case "backup" -> new LedgerCheck(unpacked, expected).checkBackup();
             case "coordination" -> new CoordinationCheck(unpacked, expected).check();
             case "lock" -> LockServiceCheck.check(unpacked, expected);
+            case "shedlock" -> ShedLockCheck.check(unpacked, expected);
+            case "accounts" -> AccountsCheck.check(unpacked, expected);
             case "kv" -> {
                 StorageCheck.checkAll(unpacked, expected);
                 // The example gets directories that nothing has opened before.

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * A block that is a copy of a source. The comment {@code <!-- PATH NAME -->} before the block names the source and its
  * region, which lies between {@code // tag::NAME[]} and {@code // end::NAME[]}. The name {@code *} stands for the
  * whole file without its licence. Code that needs Spring or ShedLock must be such a copy, because only the modules that
- * use these libraries have them on the class path.
+ * use these libraries have all their parts on the class path.
  */
 final class Regions {
     private static final Pattern REFERENCE = Pattern.compile("(\\S+\\.(?:java|yml)) (\\S+)");
