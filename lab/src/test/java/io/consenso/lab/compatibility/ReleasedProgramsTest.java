@@ -22,12 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles and runs all Java code of the README and the guides of fce074c0. The files in {@code blocks} are that code,
+ * Compiles and runs Java code of the README and the guides of a release. The files in {@code blocks} are that code,
  * unchanged. The Java files are frames around it: a line {@code // block NAME} stands for a block.
  */
 @Tag("process")
 class ReleasedProgramsTest {
-    private static final Path PROGRAMS = Path.of("src/test/resources/released/fce074c0/programs");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @TempDir
@@ -35,10 +34,7 @@ class ReleasedProgramsTest {
 
     @Test
     void theProgramsOfTheFirstReleaseCompileAndRun() throws IOException, InterruptedException {
-        compile(writeSources());
-
-        // Each trial also prints a summary, which contains times.
-        assertThat(run().replaceAll("from seed .*\\R", "")).as(PROMISE).isEqualToNormalizingNewlines("""
+        assertPrints("0.1", """
                 raft [counts 1, counts 2, counts 3]
                 paxos [counts 1, counts 2, counts 3]
                 the counter passed its trial
@@ -61,21 +57,62 @@ class ReleasedProgramsTest {
                 """);
     }
 
-    private List<String> writeSources() throws IOException {
-        List<Path> unused = new ArrayList<>(files(".txt"));
+    @Test
+    void theProgramsWithTheAutopilotStatesOnDiskAndSpringCompileAndRun() throws IOException, InterruptedException {
+        assertPrints("0.3", """
+                the counter passed its trial
+                tools: 1
+                fruit/fig, tuned: [tools/saw 1], empty shelves: 0
+                fruit/fig, switched: [tools/saw 1], empty shelves: 0
+                tools: 2
+                fruit/fig, tuned: [tools/saw 2], empty shelves: 0
+                fruit/fig, switched: [tools/saw 2], empty shelves: 0
+                tickets: 498, refused: true
+                seconds: 7
+                the seat is reserved, then sold
+                voters: [a, b, d], d reads 1
+                witnesses: [c]
+                a alone reads 5
+                the autopilot has added a, which reads 3
+                the report runs once
+                ready: true, spare: 0, voters: 1.0, clients: 0.0
+                with members, left: 990
+                has a token: true
+                gets the job: true
+                with autopilot.members, left: 980
+                has a token: true
+                gets the job: false
+                """);
+    }
+
+    private void assertPrints(String release, String expected) throws IOException, InterruptedException {
+        compile(release, writeSources(programs(release)));
+
+        // Each trial also prints a summary, which contains times.
+        assertThat(run(release).replaceAll("from seed .*\\R", ""))
+                .as("%s The output of the programs of %s", PROMISE, release)
+                .isEqualToNormalizingNewlines(expected);
+    }
+
+    private static Path programs(String release) {
+        return Releases.directory(release).resolve("programs");
+    }
+
+    private List<String> writeSources(Path programs) throws IOException {
+        List<Path> unused = new ArrayList<>(files(programs, ".txt"));
         List<String> sources = new ArrayList<>();
-        for (Path frame : files(".java")) {
+        for (Path frame : files(programs, ".java")) {
             StringBuilder text = new StringBuilder();
             for (String line : Files.readAllLines(frame)) {
                 if (line.strip().startsWith("// block ")) {
-                    Path block = PROGRAMS.resolve("blocks/" + line.strip().substring("// block ".length()) + ".txt");
+                    Path block = programs.resolve("blocks/" + line.strip().substring("// block ".length()) + ".txt");
                     unused.remove(block);
                     text.append(completed(Files.readString(block)));
                 } else {
                     text.append(line).append('\n');
                 }
             }
-            Path source = directory.resolve(PROGRAMS.relativize(frame));
+            Path source = directory.resolve(programs.relativize(frame));
             Files.createDirectories(source.getParent());
             sources.add(Files.writeString(source, text).toString());
         }
@@ -83,16 +120,19 @@ class ReleasedProgramsTest {
         return sources;
     }
 
-    /** Replaces the fixed ports of the README by free ones, and fills the gap that Getting started leaves. */
+    /** Replaces fixed addresses and paths by local ones, and fills the gap that Getting started leaves. */
     private static String completed(String block) {
         List<Integer> ports = LocalCluster.freePorts(3);
         return block.replace(", 7001)", ", " + ports.get(0) + ")")
                 .replace(", 7002)", ", " + ports.get(1) + ")")
                 .replace(", 7003)", ", " + ports.get(2) + ")")
+                .replace("\"10.0.0.4\", 7000", "\"127.0.0.1\", PORT")
+                .replace("\"10.0.0.4:7000\"", "\"127.0.0.1:\" + PORT")
+                .replace("/etc/counter/members", "members")
                 .replace("peers = ...;", "peers = PEERS;");
     }
 
-    private void compile(List<String> sources) {
+    private void compile(String release, List<String> sources) {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH));
         arguments.addAll(sources);
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
@@ -100,13 +140,13 @@ class ReleasedProgramsTest {
                 ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
         assertThat(status)
                 .withFailMessage(
-                        "%s Programs of fce074c0 do not compile:%n%s",
-                        PROMISE, messages.toString(StandardCharsets.UTF_8))
+                        "%s Programs of %s do not compile:%n%s",
+                        PROMISE, release, messages.toString(StandardCharsets.UTF_8))
                 .isZero();
     }
 
     /** Runs the programs in a process whose working directory is temporary, and returns what they print. */
-    private String run() throws IOException, InterruptedException {
+    private String run(String release) throws IOException, InterruptedException {
         Path out = directory.resolve("out");
         Path errors = directory.resolve("errors");
         Process process = new ProcessBuilder(
@@ -116,7 +156,7 @@ class ReleasedProgramsTest {
                         "-Dconsenso.seed=1",
                         "-Djava.io.tmpdir=" + directory,
                         "-Dlogback.configurationFile="
-                                + PROGRAMS.resolve("logback.xml").toAbsolutePath(),
+                                + programs(release).resolve("logback.xml").toAbsolutePath(),
                         "-cp",
                         directory + File.pathSeparator + CLASS_PATH,
                         "Programs")
@@ -128,8 +168,8 @@ class ReleasedProgramsTest {
             boolean hasSucceeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
             assertThat(hasSucceeded)
                     .withFailMessage(
-                            "%s A program of fce074c0 fails or hangs:%n%s%s",
-                            PROMISE, Files.readString(out), Files.readString(errors))
+                            "%s A program of %s fails or hangs:%n%s%s",
+                            PROMISE, release, Files.readString(out), Files.readString(errors))
                     .isTrue();
             return Files.readString(out);
         } finally {
@@ -138,8 +178,8 @@ class ReleasedProgramsTest {
         }
     }
 
-    private static List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> all = Files.walk(PROGRAMS)) {
+    private static List<Path> files(Path programs, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(programs)) {
             return all.filter(file -> file.toString().endsWith(suffix)).toList();
         }
     }
