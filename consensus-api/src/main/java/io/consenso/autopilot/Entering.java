@@ -25,7 +25,7 @@ record Entering(Situation now) {
         if (now.own().phase() == Phase.RESTORED) {
             return now.ifSettled(asBackup());
         } else if (!members.isEmpty()) {
-            return helpFounder(members).orElseGet(() -> new Step.Wait(awaitGroup(members)));
+            return new Step.Wait(awaitGroup(members));
         } else if (now.own().hasGroup() || now.metGroupAt().isPresent()) {
             return new Step.Wait(awaitLostGroup());
         } else if (now.own().phase() == Phase.FOUNDING) {
@@ -40,25 +40,6 @@ record Entering(Situation now) {
                 && now.own().refusesFounding().isEmpty()
                 && now.wanted().isSettled()
                 && now.saying(now.answers().keySet(), Report::hasGroup).isEmpty();
-    }
-
-    /**
-     * A founder that has lost its disk must still confirm those that are not members yet, or they count as lost, too. It
-     * does not become a member that way, because a founder that is one knows the lost storage. That founder also keeps
-     * this from forming a second group: after the loss of the last one, no process sees a member.
-     */
-    private Optional<Step> helpFounder(List<PeerId> members) {
-        return members.stream()
-                .flatMap(member -> now
-                        .report(member)
-                        .flatMap(report -> report.standing().founders())
-                        .stream()
-                        .filter(founders -> founders.isVoter(member) && founders.isVoter(now.self())))
-                .filter(founders -> now.own().phase() == Phase.EMPTY
-                        && !now.saying(founders.voters(), report -> isFounding(report, founders))
-                                .isEmpty())
-                .findFirst()
-                .map(Step.Found::new);
     }
 
     private String awaitGroup(List<PeerId> members) {

@@ -7,6 +7,7 @@ import io.consenso.LogPosition;
 import io.consenso.Membership;
 import io.consenso.Membership.Member;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
@@ -141,6 +142,17 @@ public interface EngineFactory<M> {
      */
     default boolean isCommitNotice(M message) {
         return false;
+    }
+
+    /**
+     * Returns whether the receiver may count this message in a quorum, as a vote, a promise or an acknowledgement. The
+     * runtime drops such a message unless its sender has the storage that the members name. It delivers the others,
+     * because another storage may belong to newer members. By default, true for candidates and leaders.
+     *
+     * @param role that of the receiver at the last poll
+     */
+    default boolean countsInQuorum(M message, Role role) {
+        return role == Role.CANDIDATE || role == Role.LEADER;
     }
 
     /**

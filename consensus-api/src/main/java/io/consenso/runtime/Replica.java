@@ -491,8 +491,9 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
         /**
          * Forms the group without these voters, which must never have been started, or only with storage format 1.
-         * They can join later. Set the same on all other members, which must be a majority. It has no effect after the
-         * group is formed.
+         * They can join later, and have no vote until then. Set the same on all other members, which must be a
+         * majority. Remove it once the group is formed: founders that have it and lose their storages could form a
+         * second group.
          */
         public Builder formWithout(Collection<PeerId> missing) {
             settings.formWithout = Set.copyOf(missing);
@@ -500,10 +501,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
         /**
-         * Allows this replica to return with an empty storage after its storage was lost. The replica has forgotten its
-         * votes, so do this for one replica at a time, and only after the others have applied a write that was proposed
-         * when this replica was already down. Set it at every start until all others have accepted the new storage. It
-         * has no effect if they know the storage. A group with witnesses does not accept it.
+         * Lets this voter ask the leader for {@link Replica#replaceStorage} if the group knows another storage of it.
+         * The other voters must be able to decide without it. It has no effect if the group knows this storage.
          */
         public Builder replaceLostStorage(boolean lost) {
             settings.replaceLostStorage = lost;

@@ -75,8 +75,9 @@ final class ReplicaSettings {
             return voters;
         }
         Storage storage = node.resources().storage();
-        Optional<Membership> stored =
-                new StoredState(storage.log(group).hardState(), storage.storageId(), protocol.name()).founders();
+        Optional<Membership> stored = new StoredState(
+                        storage.log(group).hardState(), node.self(), storage.storageId(), protocol.name())
+                .founders();
         return stored.isPresent() ? stored.get().voters() : voters;
     }
 
@@ -87,11 +88,6 @@ final class ReplicaSettings {
         }
         LongIds.requireAllowed(options, membership.voters());
         requireMajority(membership, formWithout);
-        if (replaceLostStorage && !witnesses.isEmpty()) {
-            // The confirmations do not show that a replica with data has each committed command.
-            throw new IllegalArgumentException("a group with witnesses does not accept replaceLostStorage; remove the "
-                    + "replica with changeMembership, start it with join, and add it again");
-        }
         return membership;
     }
 

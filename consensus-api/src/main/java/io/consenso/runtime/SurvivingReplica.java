@@ -193,8 +193,8 @@ public final class SurvivingReplica {
 
     private Stored readLog() throws IOException {
         Log log = node.resources().storage().log(group);
-        StoredState state =
-                new StoredState(log.hardState(), node.resources().storage().storageId(), engine.name());
+        StoredState state = new StoredState(
+                log.hardState(), node.self(), node.resources().storage().storageId(), engine.name());
         GroupConfig config = state.group()
                 .orElseThrow(() ->
                         new IllegalStateException(node.self() + " has never been a member of group '" + group + "'"));
@@ -205,7 +205,7 @@ public final class SurvivingReplica {
         }
         EngineFactory.Boot boot = new EngineFactory.Boot(
                 node.self(),
-                state::isSelf,
+                state.peers()::isSelf,
                 founders,
                 node.resources().storage().snapshots(group).latest().map(stored -> stored.meta()),
                 state.engine(),

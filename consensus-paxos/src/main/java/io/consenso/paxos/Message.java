@@ -13,6 +13,15 @@ import java.util.Optional;
  * knows: every slot up to it is chosen, and the sender has its value or a snapshot of it.
  */
 sealed interface Message {
+    /** Returns whether the receiver counts the senders of such messages. */
+    default boolean countsInQuorum() {
+        return this instanceof PollReply
+                || this instanceof Promise
+                || this instanceof Accepted
+                || this instanceof HeartbeatReply
+                || this instanceof ReadProbeReply;
+    }
+
     /** A range of slots. Both ends are included. */
     record Slots(long first, long last) {}
 

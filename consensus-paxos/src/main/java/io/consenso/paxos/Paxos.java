@@ -4,6 +4,7 @@ package io.consenso.paxos;
 
 import io.consenso.LogPosition;
 import io.consenso.Membership;
+import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
@@ -117,6 +118,11 @@ public final class Paxos {
         @Override
         public List<Entry> requestedEntries(Message message) {
             return message instanceof Message.LearnReply reply ? reply.entries() : List.of();
+        }
+
+        @Override
+        public boolean countsInQuorum(Message message, Role role) {
+            return message.countsInQuorum();
         }
 
         @Override

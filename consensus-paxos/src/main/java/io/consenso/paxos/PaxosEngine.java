@@ -25,6 +25,10 @@ final class PaxosEngine implements Engine<Message> {
     private final Acceptor acceptor;
     private final Proposer proposer;
     private final QuorumReads quorumReads;
+
+    /** The peers that were added or removed since the last poll. The runtime has checked their former storages. */
+    private final Set<PeerId> renumbered = new HashSet<>();
+
     private Progress progress;
     private Membership members;
 
@@ -49,7 +53,8 @@ final class PaxosEngine implements Engine<Message> {
     @Override
     public void receive(PeerId from, Message message) {
         // The sender may be a member that this replica does not know yet, so all senders are accepted.
-        if (!from.equals(node.self())) {
+        boolean isUnchecked = !renumbered.isEmpty() && renumbered.contains(from) && message.countsInQuorum();
+        if (!from.equals(node.self()) && !isUnchecked) {
             dispatch(from, message);
             proceed();
         }
@@ -247,6 +252,9 @@ final class PaxosEngine implements Engine<Message> {
             if (!peers.isEmpty()) {
                 quorumReads.restart();
             }
+            if (members.contains(node.self()) && number(node.self(), before) != number(node.self(), members)) {
+                proposer.onNameReused();
+            }
         }
         proposer.proceed();
     }
@@ -261,12 +269,16 @@ final class PaxosEngine implements Engine<Message> {
      * another storage then.
      */
     private void forgetMember(PeerId peer) {
+        renumbered.add(peer);
         learner.forgotten(peer);
         proposer.phase().forgotten(peer);
     }
 
     @Override
     public Ready<Message> poll() {
+        if (!renumbered.isEmpty()) {
+            renumbered.clear();
+        }
         acceptor.beforePoll();
         proposer.phase().beforePoll();
         learner.beforePoll();

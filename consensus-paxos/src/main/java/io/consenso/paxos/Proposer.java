@@ -106,6 +106,13 @@ final class Proposer {
         }
     }
 
+    /** Ends the current ballot, because another member has the name of this replica now. Its own votes do not count. */
+    void onNameReused() {
+        if (!(phase instanceof Following)) {
+            become(Following.withElectionTimeout(node));
+        }
+    }
+
     /** Switches to the next phase if the current one is complete. */
     void proceed() {
         checkMayLead();

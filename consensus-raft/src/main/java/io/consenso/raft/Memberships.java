@@ -160,7 +160,10 @@ final class Memberships {
             newest = last;
             quorum = quorumOf(last);
         }
-        mayCampaign = reported.isEmpty() && byIndex.values().stream().anyMatch(this::mayCampaignIn);
+        // The name is given to another storage only after the removal of this one is committed.
+        boolean isNameReused = inLog.contains(self) && !isMember.test(inLog);
+        mayCampaign =
+                reported.isEmpty() && !isNameReused && byIndex.values().stream().anyMatch(this::mayCampaignIn);
         isSelfWitness = isWitness(self);
     }
 

@@ -4,6 +4,7 @@ package io.consenso.raft;
 
 import io.consenso.LogPosition;
 import io.consenso.Membership;
+import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
@@ -85,6 +86,13 @@ public final class Raft {
         @Override
         public List<Entry> entries(Message message) {
             return message instanceof Message.Append append ? append.entries() : List.of();
+        }
+
+        @Override
+        public boolean countsInQuorum(Message message, Role role) {
+            return message instanceof Message.PreVoteReply
+                    || message instanceof Message.VoteReply
+                    || message instanceof Message.ToLeader;
         }
 
         @Override

@@ -286,9 +286,11 @@ final class RaftEngine implements Engine<Message> {
 
     @Override
     public void snapshotInstalled(SnapshotMeta meta) {
+        Membership before = node.membership();
         snapshots.installed(meta, role.leader());
         node.extended();
-        if (role instanceof Candidate && !node.memberships().mayCampaign()) {
+        // The votes so far may be of storages that the new members do not name.
+        if (role instanceof Candidate && (!node.memberships().mayCampaign() || !before.equals(node.membership()))) {
             become(new Follower(node));
         }
     }

@@ -4,6 +4,7 @@ package io.consenso.testkit.engine;
 
 import io.consenso.LogPosition;
 import io.consenso.Membership;
+import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Entry;
@@ -94,6 +95,11 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     @Override
     public List<Entry> requestedEntries(M message) {
         return factory.requestedEntries(message);
+    }
+
+    @Override
+    public boolean countsInQuorum(M message, Role role) {
+        return factory.countsInQuorum(message, role);
     }
 
     @Override

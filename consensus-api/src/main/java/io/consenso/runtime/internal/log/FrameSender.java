@@ -94,7 +94,7 @@ public final class FrameSender {
                 return route;
             }
         }
-        Route route = new Route(to, peers.engineAddressOf(to), stored.counts().of(to), routes);
+        Route route = new Route(to, peers.addressOf(to), stored.counts().of(to), routes);
         if (route.seen != null) {
             routes = route;
         }
@@ -108,11 +108,11 @@ public final class FrameSender {
     public <M> Ready<M> acrossChange(Ready<M> ready, Runnable change) {
         Map<PeerId, Long> before = new HashMap<>();
         Stream.concat(ready.sendNow().stream(), ready.sendAfterPersist().stream())
-                .forEach(send -> before.put(send.to(), stored.peers().engineAddressOf(send.to())));
+                .forEach(send -> before.put(send.to(), stored.peers().addressOf(send.to())));
         change.run();
         Predicate<Ready.Send<M>> isForSameStorage = send -> {
-            long former = before.getOrDefault(send.to(), Envelope.ANY_STORAGE);
-            return former == Envelope.ANY_STORAGE || former == stored.peers().engineAddressOf(send.to());
+            long former = before.getOrDefault(send.to(), Envelope.NO_STORAGE);
+            return former == Envelope.NO_STORAGE || former == stored.peers().addressOf(send.to());
         };
         return new Ready<>(
                 ready.batch(),
@@ -123,9 +123,9 @@ public final class FrameSender {
                 ready.wakeAtNanos());
     }
 
-    /** Loop lane. */
-    public Prepared<Frame> prepare(PeerId to, Envelope.Kind kind, Frame content) {
-        return new Prepared<>(to, prefix(kind, stored.peers().addressOf(to)), content, Function.identity());
+    /** Prepares a frame for one storage of the peer. */
+    public Prepared<Frame> prepare(long storageId, PeerId to, Envelope.Kind kind, Frame content) {
+        return new Prepared<>(to, prefix(kind, storageId), content, Function.identity());
     }
 
     /** Any lane. */

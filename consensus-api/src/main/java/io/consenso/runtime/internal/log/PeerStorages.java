@@ -2,124 +2,85 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
+import static io.consenso.runtime.internal.log.FoundingRecord.NONE;
+
 import io.consenso.Membership;
+import io.consenso.Membership.Member;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.runtime.internal.wire.Envelope;
-import io.consenso.runtime.proto.PeerStorage;
-import io.consenso.runtime.proto.RuntimeState;
-import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
-/** Knows which storage of each peer counts. Loop lane only. */
+/**
+ * Knows which storage counts under each name, and to which one frames go. Loop lane only.
+ *
+ * <p>A replica that restarts with another storage has lost its promises. So a vote or an acknowledgement counts only for
+ * the pair of name and storage id in the membership in use. The pairs come from the log or from the {@link
+ * FoundingRecord}, never from meeting a peer. A name without an id has no vote, but counts in the size of the quorums.
+ */
 public final class PeerStorages {
-    private final Map<PeerId, PeerStorage> peers = new TreeMap<>();
+    private final PeerId self;
+    private final StoredState stored;
 
-    /** The storage ids of processes that are not members according to this log. Not stored. */
+    /** The storages that have spoken last under their names, if they do not count. They may know newer members. */
     private final Map<PeerId, Long> met = new HashMap<>();
 
-    /** The storage ids with which the engine exchanges messages of removed members. Not stored. */
-    private final Map<PeerId, Long> removed = new HashMap<>();
-
     private Optional<Membership> membership = Optional.empty();
-
     private volatile boolean isListed;
-
-    private boolean mayLead;
-
-    private boolean changed;
+    private boolean isLeader;
     private int revision;
 
-    PeerStorages(List<PeerStorage> stored) throws IOException {
-        for (PeerStorage peer : stored) {
-            peers.put(peerOf(peer), peer);
-        }
+    PeerStorages(PeerId self, StoredState stored) {
+        this.self = self;
+        this.stored = stored;
     }
 
-    /**
-     * Sets the members according to the log. The log says which storage each member has. It does not say so for the
-     * founding members before the first change, so their ids are learned when the group is formed.
-     *
-     * @param containSelf whether this storage is among them
-     */
-    void follow(Membership members, boolean containSelf) {
-        membership.ifPresent(before ->
-                before.members().keySet().forEach(peer -> storageOf(peer).ifPresent(id -> removed.put(peer, id))));
-        removed.keySet().removeAll(members.members().keySet());
-        membership = Optional.of(members);
-        isListed = containSelf;
-        revision++;
+    /** Returns the storage that counts for this member of any membership, or {@link FoundingRecord#NONE}. */
+    private long countedAs(PeerId name, Member member) {
+        boolean isFounder = stored.founders()
+                .map(founders -> founders.members().get(name))
+                .filter(founder -> founder.number() == member.number())
+                .isPresent();
+        long inLog = member.storageId();
+        FoundingRecord record = stored.record();
+        return isFounder && (inLog == NONE || record.lostOf(name).contains(inLog)) ? record.idOf(name) : inLog;
     }
 
-    /** Returns whether {@link #follow(Membership, boolean)} was called. */
-    boolean knowsMembers() {
-        return membership.isPresent();
+    /** Returns the storage that counts under this name now, or {@link FoundingRecord#NONE}. */
+    public long counted(PeerId name) {
+        return isMember(name) ? countedAs(name, membership.orElseThrow().member(name)) : NONE;
     }
 
-    /** Sets the role in the protocol. A removed replica may still campaign or lead. */
-    public void follow(Role role) {
-        boolean before = mayLead;
-        mayLead = role != Role.LEARNER && role != Role.WITNESS;
-        revision += mayLead == before ? 0 : 1;
+    public boolean counts(PeerId name, long storageId) {
+        return storageId != NONE && counted(name) == storageId;
     }
 
-    /** Records that the log must add this replica before it counts. */
-    void awaitAddition() {
-        isListed = false;
-        mayLead = false;
-        revision++;
+    /** Returns whether another storage counts under this name. */
+    public boolean isOther(PeerId name, long storageId) {
+        return counted(name) != NONE && !counts(name, storageId);
     }
 
-    /** Returns the known storage id of the peer. */
-    public OptionalLong storageOf(PeerId peer) {
-        if (!isListed(peer)) {
-            Long seen = met.get(peer);
-            return seen == null ? OptionalLong.empty() : OptionalLong.of(seen);
-        }
-        PeerStorage known = peers.get(peer);
-        long inLog = membership.map(members -> members.member(peer).storageId()).orElse(0L);
-        if (inLog != 0 && (known == null || !known.getLostStorageIdsList().contains(inLog))) {
-            return OptionalLong.of(inLog);
-        }
-        return known == null ? OptionalLong.empty() : OptionalLong.of(known.getStorageId());
+    /** Returns whether the member with this replica's name is this replica, and not another storage. */
+    public boolean isSelf(Member member) {
+        return countedAs(self, member) == stored.storageId();
     }
 
-    /**
-     * Returns whether the log names another storage of a founder than this replica has met, although the founder was never
-     * removed. That happens if the leader has met only the later storage.
-     */
-    public boolean isSuperseded(PeerId peer, Membership founders) {
-        PeerStorage first = peers.get(peer);
-        return first != null
-                && isListed(peer)
-                && founders.contains(peer)
-                && membership.orElseThrow().member(peer).number()
-                        == founders.member(peer).number()
-                && first.getStorageId() != addressOf(peer);
+    /** Returns whether this storage counts. False until a new member has received enough of the log. Any thread. */
+    public boolean isListed() {
+        return isListed;
     }
 
-    /**
-     * Returns whether the log says which storage of the peer counts. It always does for a replica that may count votes.
-     * Only a replica that waits to be added must accept any storage, because its leader may be newer than its log.
-     */
-    public boolean isListed(PeerId peer) {
-        return (isListed || mayLead)
-                && membership.isPresent()
-                && membership.get().contains(peer);
+    /** Returns whether the membership in use has this name. */
+    public boolean isMember(PeerId name) {
+        return membership.isPresent() && membership.get().contains(name);
     }
 
-    /** Returns the members according to the log, and the other given processes. */
-    public Set<PeerId> peersWith(Set<PeerId> others) {
-        Set<PeerId> all = new TreeSet<>(others);
-        membership.ifPresent(members -> all.addAll(members.members().keySet()));
-        return all;
+    public Set<PeerId> names() {
+        return membership
+                .<Set<PeerId>>map(members -> members.members().keySet())
+                .orElse(Set.of());
     }
 
     /** Returns the index of the log entry that set the members; 0 for the founding ones. */
@@ -127,108 +88,58 @@ public final class PeerStorages {
         return membership.map(Membership::index).orElse(0L);
     }
 
-    /**
-     * Returns whether the log contains this replica. False until a new member has received enough of it. Any thread.
-     */
-    public boolean isListed() {
-        return isListed;
+    /** Sets the members according to the log. */
+    void follow(Membership members) {
+        Map<PeerId, Long> before = new HashMap<>();
+        names().forEach(name -> before.put(name, counted(name)));
+        membership = Optional.of(members);
+        met.keySet().removeIf(name -> counted(name) != NONE && counted(name) != before.getOrDefault(name, NONE));
+        // A leader still sends to removed members for some time, but not to a new storage that waits to be added.
+        before.forEach((name, storageId) -> {
+            if (!isMember(name) && storageId != NONE && (isLeader || !met.containsKey(name))) {
+                met.put(name, storageId);
+            }
+        });
+        refresh();
     }
 
-    /** Forgets the storage of a process that is not a member, because it may have a new one. */
-    public void forget(PeerId peer) {
-        met.remove(peer);
+    /** Returns whether {@link #follow(Membership)} was called. */
+    boolean knowsMembers() {
+        return membership.isPresent();
+    }
+
+    /** Call it when the record, the founders or the own id have changed. */
+    void refresh() {
+        isListed = counts(self, stored.storageId());
         revision++;
     }
 
-    /** Returns the known storage id of the peer, or {@link Envelope#ANY_STORAGE} if there is none. */
-    public long addressOf(PeerId peer) {
-        return storageOf(peer).orElse(Envelope.ANY_STORAGE);
+    public void setLeader(boolean leads) {
+        revision += isLeader == leads ? 0 : 1;
+        isLeader = leads;
     }
 
-    /**
-     * Returns which storage of the peer may receive messages of the engine. The engine still sends messages to removed
-     * members for some time. They are not for a new storage, which may already wait to be added under the same name.
-     */
-    long engineAddressOf(PeerId peer) {
-        Long left = removed.get(peer);
-        return left == null ? addressOf(peer) : left;
-    }
-
-    /**
-     * Adds the storage id of a member, unless one is known already. Stored with the next write. For other processes, the
-     * newest id counts.
-     */
-    public void learn(PeerId peer, long storageId) {
-        if (!isListed(peer)) {
-            met.put(peer, storageId);
+    /** Records that a storage of this group has spoken. The messages that the engine has made must be sent before. */
+    public void meet(PeerId name, long storageId) {
+        if (counts(name, storageId)) {
+            revision += met.remove(name) == null ? 0 : 1;
+        } else if (!isLeader || !met.containsKey(name)) {
+            met.put(name, storageId);
             revision++;
-        } else if (storageOf(peer).isEmpty()) {
-            put(PeerStorage.newBuilder().setPeer(peer.value()).setStorageId(storageId));
         }
     }
 
     /**
-     * Records which storage of a removed member has sent a message of the engine. The member may have returned with a new
-     * storage, and may even lead, before this log says so. Then that storage must receive the answers.
+     * Returns the storage with which this replica exchanges frames under this name. A leader has nothing to learn from
+     * one that does not count. Others do: their leader may be newer than their log.
      */
-    public void heardRemoved(PeerId peer, long storageId) {
-        Long before = removed.replace(peer, storageId);
-        revision += before == null || before == storageId ? 0 : 1;
-    }
-
-    /**
-     * Replaces the lost storage of a peer. Returns false if {@code lostId} is not the known storage id, or if the new
-     * storage is itself known to be lost. Stored with the next write.
-     */
-    public boolean replace(PeerId peer, long lostId, long storageId) {
-        PeerStorage known = peers.getOrDefault(
-                peer, PeerStorage.newBuilder().setPeer(peer.value()).build());
-        if (!storageOf(peer).equals(OptionalLong.of(lostId))
-                || known.getLostStorageIdsList().contains(storageId)) {
-            return false;
-        }
-        put(known.toBuilder().addLostStorageIds(lostId).setStorageId(storageId));
-        return true;
-    }
-
-    private void put(PeerStorage.Builder peer) {
-        peers.put(PeerId.of(peer.getPeer()), peer.build());
-        changed = true;
-        revision++;
-    }
-
-    private static PeerId peerOf(PeerStorage stored) throws IOException {
-        try {
-            return PeerId.of(stored.getPeer());
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the group's hard state contains an invalid peer id; the storage is damaged", e);
-        }
-    }
-
-    /** Returns the peers whose storage ids are stored. */
-    Set<PeerId> storedPeers() {
-        return peers.keySet();
+    public long addressOf(PeerId name) {
+        long storageId = met.containsKey(name) && !(isLeader && isMember(name)) ? met.get(name) : counted(name);
+        return storageId == NONE ? Envelope.NO_STORAGE : storageId;
     }
 
     /** Returns a number that changes whenever an answer of this class may change. */
     public int revision() {
         return revision;
-    }
-
-    /** Forgets the stored ids. */
-    void clear() {
-        peers.clear();
-        changed = true;
-        revision++;
-    }
-
-    /** Returns whether the ids have changed since the last call of {@link #writeTo}. */
-    boolean isChanged() {
-        return changed;
-    }
-
-    void writeTo(RuntimeState.Builder state) {
-        state.addAllPeers(peers.values());
-        changed = false;
     }
 }

@@ -64,7 +64,7 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
         if (state.isMember() || state.engine().isEmpty()) {
             return;
         }
-        Set<PeerId> known = new TreeSet<>(state.peers().storedPeers());
+        Set<PeerId> known = new TreeSet<>(state.record().names());
         known.add(context.self());
         boolean fits = ofSnapshot.isPresent()
                 ? setup.founders().equals(ofSnapshot)
@@ -84,9 +84,9 @@ public record StartChecks(ReplicaContext context, GroupSetup<?> setup, StoredSta
         if (setup.mayFound()
                 && !state.isMember()
                 && state.founding().isEmpty()
-                && !state.peers().storedPeers().isEmpty()) {
+                && !state.record().names().isEmpty()) {
             throw new IllegalArgumentException("this storage has begun to form a group with "
-                    + state.peers().storedPeers() + "; start the replica with its voters until the group is formed");
+                    + state.record().names() + "; start the replica with its voters until the group is formed");
         }
     }
 

@@ -6,7 +6,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.Membership;
-import io.consenso.Membership.Member;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.internal.Varints;
@@ -14,6 +13,8 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Place;
+import io.consenso.runtime.proto.RecordStage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import java.io.IOException;
@@ -21,16 +22,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * The stored hard state of a replica: the engine's hard state, the configuration of the group, and the storage id of
- * each peer. It is one record, so that it is written in the same batch as log entries. Loop lane only.
+ * The stored hard state of a replica: the engine's hard state, the configuration of the group, and the founding
+ * record. It is one record, so that it is written in the same batch as log entries. Loop lane only.
  */
 public final class StoredState {
     private static final byte ENGINE_TAG = (RuntimeState.ENGINE_FIELD_NUMBER << 3) | 2;
     private static final byte WRITE_OFFSET_TAG = RuntimeState.WRITE_OFFSET_FIELD_NUMBER << 3;
 
+    private final PeerId self;
     private final String engineName;
     private final WriteCounts counts;
     private final PeerStorages peers;
@@ -41,10 +42,11 @@ public final class StoredState {
     private Optional<Bytes> engine;
     private Optional<GroupConfig> group;
     private Optional<GroupConfig> founding;
-    private final Set<Long> replaced = new TreeSet<>();
+    private Optional<Membership> founders;
+    private FoundingRecord record;
+    private Optional<Place> place;
 
     private MemberKind kind;
-    private boolean hasJoined;
     private Version version;
     private boolean changed;
 
@@ -57,7 +59,8 @@ public final class StoredState {
      * @param storageId the id of this storage; the stored state contains another one if this replica has continued the
      *     group alone
      */
-    public StoredState(Optional<Bytes> stored, long storageId, String engineName) throws IOException {
+    public StoredState(Optional<Bytes> stored, PeerId self, long storageId, String engineName) throws IOException {
+        this.self = self;
         this.engineName = engineName;
         try {
             RuntimeState state = stored.isPresent()
@@ -65,21 +68,46 @@ public final class StoredState {
                     : RuntimeState.getDefaultInstance();
             engine =
                     state.hasEngine() ? Optional.of(Bytes.wrap(state.getEngine().toByteArray())) : Optional.empty();
-            peers = new PeerStorages(state.getPeersList());
-            replaced.addAll(state.getReplacedStorageIdsList());
             this.storageId = state.getStorageId() == 0 ? storageId : state.getStorageId();
             requireSameEngine(state.getEngineName());
             version = EntryCodec.fromProto(state.getVersion());
             counts = new WriteCounts(state);
             isRestored = state.getRestored();
             groupId = state.getGroupId();
-            hasJoined = state.getJoined();
             kind = state.getWitness() ? MemberKind.WITNESS : MemberKind.FULL;
             group = state.hasGroup() ? Optional.of(state.getGroup()) : Optional.empty();
             founding = state.hasFounding() ? Optional.of(state.getFounding()) : Optional.empty();
+            founders = group.map(GroupSetup::foundersOf);
+            record = decodeRecord(state, self, this.storageId);
+            place = state.hasPlace() ? Optional.of(state.getPlace()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
+        peers = new PeerStorages(self, this);
+    }
+
+    private static FoundingRecord decodeRecord(RuntimeState state, PeerId self, long storageId) throws IOException {
+        try {
+            FoundingRecord others = FoundingRecord.of(state.getPeersList(), state.getRecordStage());
+            boolean namesSelf = !state.getJoined() && (state.hasGroup() || state.hasEngine() || others.isBound());
+            return namesSelf
+                    ? others.with(
+                            self, new FoundingRecord.Ids(storageId, Set.copyOf(state.getReplacedStorageIdsList())))
+                    : others;
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the group's hard state contains an invalid peer id; the storage is damaged", e);
+        }
+    }
+
+    /** The fields are those in which 0.2 and 0.3 look for the same facts. */
+    private void encodeRecord(RuntimeState.Builder state) {
+        boolean namesSelf = record.idOf(self) == storageId;
+        state.addAllPeers(record.only(name -> !namesSelf || !name.equals(self))
+                        .encode()
+                        .getStoragesList())
+                .addAllReplacedStorageIds(namesSelf ? record.lostOf(self) : Set.of())
+                .setJoined(!namesSelf)
+                .setRecordStage(record.stage());
     }
 
     /** Returns the hard state of a replica that has no data, and is another storage than its node for its peers. */
@@ -100,7 +128,7 @@ public final class StoredState {
         return isRestored && !isMember();
     }
 
-    /** Returns the group that this replica was told to form after its start, until it is a member. */
+    /** Returns the group that this replica has begun to form, until it is a member. */
     public Optional<GroupConfig> founding() {
         return founding;
     }
@@ -112,6 +140,36 @@ public final class StoredState {
     public void beginFounding(GroupConfig config) {
         founding = Optional.of(config);
         changed = true;
+    }
+
+    /** Binds this storage to the record of these founders. Stored with the next write. */
+    public void bind(GroupConfig config, FoundingRecord bound) {
+        if (!bound.equals(record)) {
+            beginFounding(config);
+            revise(bound);
+        }
+    }
+
+    public FoundingRecord record() {
+        return record;
+    }
+
+    /** Replaces the record. Stored with the next write. */
+    public void revise(FoundingRecord revised) {
+        record = revised;
+        peers.refresh();
+        changed = true;
+    }
+
+    /** Returns the place that the group has promised to this storage, until it has it. */
+    public Optional<Place> place() {
+        return place;
+    }
+
+    /** Stored with the next write. */
+    public void setPlace(Optional<Place> promised) {
+        changed |= !place.equals(promised);
+        place = promised;
     }
 
     void setKind(MemberKind started) {
@@ -158,6 +216,7 @@ public final class StoredState {
     public void beginHistoryIfRestored(ReplicaContext context, long lastIndex) {
         if (isRestored) {
             storageId = context.host().random().nextLong() | 1;
+            record = FoundingRecord.EMPTY;
             restore = Optional.of(Continuation.newBuilder()
                     .setReplica(context.self().value())
                     .setStorageId(storageId)
@@ -186,29 +245,23 @@ public final class StoredState {
 
     /**
      * Returns the founding members, if this replica belongs to the group. If this storage was added later, it is not one
-     * of them, even if one has the same name. See {@link #isSelf}.
+     * of them, even if one has the same name. See {@link PeerStorages#isSelf}.
      */
     public Optional<Membership> founders() {
-        return group.map(GroupSetup::foundersOf);
+        return founders;
     }
 
     /**
      * Makes this replica a member of the group. Stored with the next write, so before any promise of the engine is
      * sent.
-     *
-     * @param exists whether the group existed before, so that the log will say when this replica may vote
      */
-    public void join(GroupConfig config, boolean exists) {
+    public void enter(GroupConfig config, FoundingRecord ofGroup) {
         group = Optional.of(
                 restore.map(begun -> config.toBuilder().addContinuations(begun).build())
                         .orElse(config));
         founding = Optional.empty();
-        hasJoined = exists;
-        // If this replica has lost the storage of a founder, it is not that founder any more.
-        if (exists) {
-            peers.awaitAddition();
-        }
-        changed = true;
+        founders = group.map(GroupSetup::foundersOf);
+        revise(ofGroup);
     }
 
     /** Returns the configuration of the group, if this replica is a member. */
@@ -216,13 +269,13 @@ public final class StoredState {
         return group;
     }
 
-    /** Returns the storages of the peers. They are stored with this state. */
+    /** Returns which storages count. */
     public PeerStorages peers() {
         return peers;
     }
 
     /** Sets the members according to the log. */
-    public void follow(PeerId self, Membership members) {
+    public void follow(Membership members) {
         if (peers.knowsMembers()) {
             counts.retain(members);
             // A replica whose snapshot is lost must still know that it has peers.
@@ -232,29 +285,10 @@ public final class StoredState {
                 changed |= !isFounder && !peer.equals(self) && counts.expect(peer);
             }
         }
-        peers.follow(members, members.contains(self) && isSelf(members.member(self)));
-    }
-
-    /**
-     * Returns whether the member with this replica's name is this replica. A replica that was added with a new storage
-     * also receives older memberships, which contain its lost storage.
-     */
-    public boolean isSelf(Member member) {
-        long inLog = member.storageId();
-        return inLog == 0 ? !hasJoined : inLog == storageId || replaced.contains(inLog);
-    }
-
-    /**
-     * Records that this storage replaces a lost one of this replica, as the operator has confirmed. Stored with the
-     * next write.
-     */
-    public void addReplaced(long lostId) {
-        changed |= replaced.add(lostId);
-    }
-
-    /** Returns whether the operator has confirmed that this storage replaces the lost one. */
-    public boolean hasReplaced(long lostId) {
-        return replaced.contains(lostId);
+        peers.follow(members);
+        if (peers.isListed() && members.isVoter(self)) {
+            setPlace(Optional.empty());
+        }
     }
 
     /**
@@ -262,9 +296,8 @@ public final class StoredState {
      * the new configuration separate it from the former members, which may return.
      */
     public Log.Batch continueAlone(Log.Batch batch, Continuation continuation) {
-        replaced.add(storageId);
         storageId = continuation.getStorageId();
-        peers.clear();
+        record = FoundingRecord.EMPTY.at(RecordStage.AGREED);
         group = group.map(
                 config -> config.toBuilder().addContinuations(continuation).build());
         changed = true;
@@ -283,15 +316,13 @@ public final class StoredState {
     /** Returns a write after which this storage is not a member any more. It can be added again under the new id. */
     Log.Batch withNewId(long newId) {
         storageId = newId;
-        hasJoined = true;
-        replaced.clear();
+        peers.refresh();
         changed = true;
         return toStored(Log.Batch.EMPTY);
     }
 
     /** Returns the engine's batch with the encoded hard state, including all changes since the last call. */
     Log.Batch toStored(Log.Batch batch) {
-        changed |= peers.isChanged();
         if (batch.hardState().isEmpty() && !changed) {
             return batch;
         }
@@ -327,10 +358,9 @@ public final class StoredState {
     private byte[] encodeCachedFields() {
         RuntimeState.Builder state = RuntimeState.newBuilder();
         state.setEngineName(engineName);
-        peers.writeTo(state);
-        state.addAllReplacedStorageIds(replaced);
+        encodeRecord(state);
+        place.ifPresent(state::setPlace);
         counts.writeTo(state);
-        state.setJoined(hasJoined);
         state.setGroupId(groupId);
         state.setWitness(kind == MemberKind.WITNESS);
         if (!version.equals(Version.FIRST)) {

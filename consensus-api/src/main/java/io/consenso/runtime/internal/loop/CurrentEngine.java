@@ -181,7 +181,7 @@ public final class CurrentEngine<M> {
             engine = setup.engine()
                     .create(new EngineFactory.Boot(
                             context.self(),
-                            log.stored()::isSelf,
+                            log.stored().peers()::isSelf,
                             founders.orElseThrow(),
                             restored,
                             log.stored().engine(),
@@ -202,6 +202,11 @@ public final class CurrentEngine<M> {
         return founders.isPresent()
                 && log.stored().peers().isListed()
                 && !formation.removals().isRemovedAfter(members);
+    }
+
+    /** Returns what the operator must do about a storage that does not count. Any thread. */
+    public Optional<String> storageAdvice() {
+        return formation.mismatches().advice();
     }
 
     /** Returns what is damaged and how far the repair is, while no engine runs because of that. Any thread. */

@@ -9,10 +9,11 @@ import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.WriteCounts;
+import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
-import io.consenso.runtime.internal.member.LostStorage;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotSearch;
@@ -22,7 +23,6 @@ import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Block;
-import io.consenso.runtime.proto.Introduction;
 import io.consenso.runtime.proto.LogEnd;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.runtime.proto.SnapshotRequest;
@@ -65,7 +65,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final Pacing pacing;
     private final LogMemory memory;
     private final GroupFormation formation;
-    private final LostStorage lostStorage;
+    private final PeerStorages peers;
+    private final Runnable flush;
     private final SnapshotSupplier supplier;
     private final AtomicLong framesDropped = new AtomicLong();
 
@@ -96,12 +97,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         memory = wiring.memory();
         formation = wiring.formation();
         supplier = wiring.supplier();
-        lostStorage = new LostStorage(
-                context,
-                log.stored(),
-                formation,
-                flush,
-                peer -> wiring.current().get().forgotten(peer));
+        peers = log.stored().peers();
+        this.flush = flush;
     }
 
     @Override
@@ -176,7 +173,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
             if (sender.isLeader()) {
                 pacing.onLeaderFrame(host.nanoTime());
             }
-            onMessage(from, Envelope.content(frame));
+            onMessage(from, codec.decode(Envelope.content(frame)));
             digests.onFrame(from, frame);
         } catch (MalformedFrameException e) {
             droppedInvalid(from, e);
@@ -191,10 +188,40 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         if (envelope.isFor(log.stored().storageId())) {
             log.requireComplete(from, envelope.disks().seenCount());
         }
-        if (formation.fence().accepts(from, envelope)) {
+        if (envelope.kind().isAboutStorages() || peers.addressOf(from) != envelope.storageId()) {
+            // The frame may change the storage to which the engine's messages go.
+            flush.run();
+        }
+        if (!formation.fence().accepts(from, envelope)) {
+            return;
+        }
+        boolean isOther = peers.isOther(from, envelope.storageId());
+        if (!isOther) {
             operations.heard(from, envelope);
+        }
+        if (envelope.kind().isAboutStorages()) {
+            onIntroduction(from, envelope);
+        }
+        if (!isOther || !envelope.kind().isAboutStorages()) {
             dispatch(from, envelope, frame);
         }
+    }
+
+    private void onIntroduction(PeerId from, Envelope envelope) throws MalformedFrameException {
+        if (envelope.kind() == Envelope.Kind.STORAGE_MISMATCH) {
+            StorageMismatch report =
+                    Headers.parse(envelope.content(), StorageMismatch.parser()).header();
+            formation.mismatches().onReport(from, envelope.storageId(), report);
+        } else if (envelope.kind() == Envelope.Kind.CONFIG_MISMATCH) {
+            formation.onConfigMismatch(Greeting.parse(from, envelope));
+        } else {
+            Greeting greeting = Greeting.parse(from, envelope);
+            if (formation.onGreeting(greeting)) {
+                operations.onGreeting(greeting);
+            }
+        }
+        formation.adoption().takeDropped().forEach(current.get()::forgotten);
+        current.beginIfMember();
     }
 
     private void dispatch(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
@@ -209,11 +236,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         }
         pacing.onFrame(from, envelope, progress, now);
         switch (envelope.kind()) {
-            case ENGINE -> {
-                note(from, envelope, frame);
-                onMessage(from, content);
-                digests.onFrame(from, frame);
-            }
+            case ENGINE -> onEngineFrame(from, envelope, frame);
             case FORWARD -> {
                 Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
                 if (progress.role() == Role.LEADER) {
@@ -225,28 +248,30 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                 onSnapshotRequest(
                         from, Headers.parse(content, SnapshotRequest.parser()).header());
             case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
-            case STORAGE_MISMATCH ->
-                lostStorage.onStorageMismatch(
-                        from, Headers.parse(content, StorageMismatch.parser()).header());
-            case STORAGE_REPLACED -> lostStorage.onStorageReplaced(from, envelope.storageId(), introduction(content));
-            case HELLO -> {
-                Introduction hello = introduction(content);
-                lostStorage.beforeHello(from, hello);
-                formation.onHello(from, envelope.storageId(), hello);
-                current.beginIfMember();
-            }
-            case HELLO_CONFIRMED -> {
-                formation.onConfirmed(from, envelope.storageId(), introduction(content));
-                current.beginIfMember();
-            }
-            case CONFIG_MISMATCH -> formation.onConfigMismatch(from, introduction(content));
+            case STORAGE_MISMATCH, STORAGE_REPLACED, HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> {}
             case SLEEP ->
                 pacing.onSleepRequest(
                         from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
-            case DIGESTS -> digests.onReport(from, content);
+            case DIGESTS -> {
+                if (!peers.isOther(from, envelope.storageId())) {
+                    digests.onReport(from, content);
+                }
+            }
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
+        }
+    }
+
+    /** A storage that does not count may teach this replica, but the engine never sees its votes. */
+    private void onEngineFrame(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
+        M message = codec.decode(envelope.content());
+        if (peers.counts(from, envelope.storageId()) || !peers.isMember(from)) {
+            note(from, envelope, frame);
+            onMessage(from, message);
+            digests.onFrame(from, frame);
+        } else if (!protocol.countsInQuorum(message, current.progress().role())) {
+            onMessage(from, message);
         }
     }
 
@@ -255,7 +280,6 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         WriteCounts.Seen count = log.stored()
                 .counts()
                 .heard(from, envelope.storageId(), envelope.disks().ownCount());
-        log.stored().peers().heardRemoved(from, envelope.storageId());
         if (count != null && pacing.hasNoted(from) && formation.fence().onlyChecks()) {
             boolean isLeader = current.progress().leader().equals(Optional.of(from));
             shortPath.remember(from, frame, envelope.storageId(), count, isLeader);
@@ -266,8 +290,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
      * Passes a message to the engine. Drops messages with entries while there is no room for them, as if the network had
      * lost them. The engines on both sides recover from that.
      */
-    private void onMessage(PeerId from, Bytes content) throws MalformedFrameException {
-        M message = codec.decode(content);
+    private void onMessage(PeerId from, M message) {
         List<Entry> entries = protocol.entries(message);
         List<Entry> requested = protocol.requestedEntries(message);
         boolean hasEntries = !entries.isEmpty() || !requested.isEmpty();
@@ -305,9 +328,5 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     private static LogEnd logEnd(Bytes content) throws MalformedFrameException {
         return Headers.parse(content, LogEnd.parser()).header();
-    }
-
-    private static Introduction introduction(Bytes content) throws MalformedFrameException {
-        return Headers.parse(content, Introduction.parser()).header();
     }
 }

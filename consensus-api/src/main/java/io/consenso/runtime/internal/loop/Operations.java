@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.loop;
 
 import io.consenso.ConsensusException;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
@@ -10,8 +11,12 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.member.Greeting;
+import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.member.Invitations;
 import io.consenso.runtime.internal.member.MembershipRequests;
+import io.consenso.runtime.internal.member.ReplacementWishes;
+import io.consenso.runtime.internal.member.StorageNaming;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.request.LocalRequests;
@@ -31,9 +36,12 @@ public final class Operations {
     private final LoopParts<?> parts;
     private final CurrentEngine<?> current;
     private final SnapshotDemand demand;
+    private final GroupFormation formation;
     private final Invitations invitations;
     private final GroupEntries groupEntries;
     private final MembershipRequests changes;
+    private final StorageNaming naming;
+    private final ReplacementWishes wishes;
     private final DiskSpace space;
     private final MemberKind kind;
     private final LogTail tail;
@@ -46,19 +54,23 @@ public final class Operations {
             LoopParts<?> parts,
             CurrentEngine<?> current,
             SnapshotDemand demand,
-            Invitations invitations,
+            GroupFormation formation,
             GroupEntries groupEntries,
             Pacing pacing,
             ShortPath shortPath) {
         this.parts = parts;
         this.current = current;
         this.demand = demand;
-        this.invitations = invitations;
+        this.formation = formation;
+        invitations = formation.invitations();
         this.groupEntries = groupEntries;
         ReplicaContext context = parts.context();
         EngineFactory<?> protocol = parts.setup().engine();
         changes = new MembershipRequests(
                 context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
+        naming = new StorageNaming(
+                parts.log().stored().peers(), formation, groupEntries.versions(), parts.apply()::version);
+        wishes = new ReplacementWishes(context, parts.log().stored(), this::changeMembership);
         space = new DiskSpace(context, protocol);
         kind = parts.setup().kind();
         tail = parts.log().tail();
@@ -74,10 +86,22 @@ public final class Operations {
         parts.lane().wake();
     }
 
-    /** Changes the members of the group. Throws if this replica has stopped. Any thread. */
-    public void changeMembership(MembershipRequests.Request request) {
-        changes.add(request);
-        parts.lane().wake();
+    /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
+    public CompletableFuture<Membership> changeMembership(
+            Membership requested, Optional<PeerId> returning, boolean isForced) {
+        CompletableFuture<Membership> future = new CompletableFuture<>();
+        try {
+            changes.add(new MembershipRequests.Request(
+                    requested,
+                    returning,
+                    isForced,
+                    future,
+                    parts.context().deadline(parts.context().host().nanoTime())));
+            parts.lane().wake();
+        } catch (ConsensusException refused) {
+            future.completeExceptionally(refused);
+        }
+        return future;
     }
 
     /**
@@ -128,7 +152,10 @@ public final class Operations {
     }
 
     private boolean isIdle() {
-        return transfer.isIdle() && changes.isIdle() && space.refusal().isEmpty();
+        return transfer.isIdle()
+                && changes.isIdle()
+                && naming.isIdle()
+                && space.refusal().isEmpty();
     }
 
     /** Returns whether this replica has no work and its whole log is committed. */
@@ -169,14 +196,26 @@ public final class Operations {
         }
     }
 
+    /** Handles an introduction from a process of this group. */
+    void onGreeting(Greeting greeting) {
+        naming.onGreeting(greeting, current.progress());
+        if (changes.isIdle()) {
+            wishes.onGreeting(greeting, current.progress());
+        }
+    }
+
     void disconnected(PeerId peer) {
         groupEntries.versions().disconnected(peer);
         space.disconnected(peer);
         redundancy.disconnected(peer);
     }
 
-    /** Takes the snapshot that the storage needs. Call it after the inputs of a run. */
+    /** Founds the group, and takes the snapshot that the storage needs. Call it after the inputs of a run. */
     void beforeCommands() {
+        if (!formation.isMember()) {
+            formation.proceed();
+            current.beginIfMember();
+        }
         demand.serveStorage(current.get(), current.handedToApply());
     }
 
@@ -187,6 +226,7 @@ public final class Operations {
         if (groupEntries.knowsVersion()) {
             changes.start(engine, progress);
         }
+        naming.start(engine, progress, groupEntries.knowsVersion() && !changes.isSubmitted());
         space.update(engine, progress, nowNanos);
         transfer.start(engine, progress, nowNanos);
         catchUp.ask(nowNanos);

@@ -86,7 +86,7 @@ final class ReadyExecutor<M> {
         Ready<M> ready = before.membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
-        log.stored().peers().follow(ready.progress().role());
+        log.stored().peers().setLeader(ready.progress().role() == Role.LEADER);
         log.stored().raise(parts.apply().version());
         log.stored().identify(parts.context().identity().groupId());
         operations.beforeMessages(ready.progress(), polledAtNanos);

@@ -4,31 +4,24 @@ package io.consenso.runtime.internal.member;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.log.FoundingRecord;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.GroupConfig;
-import io.consenso.runtime.proto.Introduction;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms the group, or joins it. Loop lane only.
+ * Takes a replica into its group. Loop lane only.
  *
- * <p>If a replica restarts with another storage, it has lost its promises, and its messages must not count (Michael et
- * al., "Recovering shared objects without stable storage", DISC 2017). Every member therefore stores the storage ids of
- * all others. A replica with an empty storage cannot know whether it is new or has lost its data, but the other members
- * can. It becomes a member only after <em>all</em> other voters have confirmed that they have stored its id. If it was
- * a member with another storage before, every one of them knows the old id. A majority is not sufficient, because some
- * of these voters may have lost their storage as well.
- *
- * <p>A replica with an empty storage also becomes a member when a member of an existing group invites it. It then does not
- * vote before the log contains its storage.
- *
- * <p>The same messages also check that all members were started with the same voters and settings.
+ * <p>A storage enters when the record of the {@link Founding} names it, or when a leader invites it. Entering gives no
+ * vote; see {@link PeerStorages}. The same messages check that all members were started with the same voters and settings.
  */
 public final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
@@ -40,9 +33,11 @@ public final class GroupFormation {
     private final GroupSetup<?> setup;
     private final Founders founders;
     private final MemberAddresses addresses;
+    private final Founding founding;
+    private final Adoption adoption;
+    private final StorageMismatches mismatches;
     private final StorageFence fence;
     private final Invitations invitations;
-    private final Confirmations confirmations;
     private final Introductions introductions;
 
     /**
@@ -59,14 +54,16 @@ public final class GroupFormation {
         founders = new Founders(setup, stored);
         addresses = new MemberAddresses(context);
         introductions = new Introductions(context, founders, stored, frames, addresses);
-        confirmations = new Confirmations(context, setup, stored);
-        invitations = new Invitations(context, founders, stored, frames, addresses, introductions, confirmations);
-        fence = new StorageFence(context, setup, stored, frames, invitations);
-        stored.group().ifPresent(context.identity()::joined);
-        joinIfConfirmed();
+        founding = new Founding(context, founders, stored);
+        adoption = new Adoption(context, stored);
+        mismatches = new StorageMismatches(context, setup, stored, frames, introductions, adoption);
+        invitations = new Invitations(context, founders, stored, addresses, introductions, founding, adoption);
+        fence = new StorageFence(context, setup, stored, invitations);
+        stored.group().ifPresent(this::entered);
+        proceed();
     }
 
-    /** Returns whether this replica is a member of the group and may take part in the protocol. */
+    /** Returns whether this replica has entered the group and may take part in the protocol. */
     public boolean isMember() {
         return stored.isMember();
     }
@@ -84,119 +81,152 @@ public final class GroupFormation {
         LOG.info("{}: {}", context.name(), setup.engine().describe(members));
         stored.beginFounding(setup.config(members));
         follow(members);
-        joinIfConfirmed();
+        proceed();
         return true;
     }
 
-    private void joinIfConfirmed() {
-        if (!isMember() && founders.members().map(confirmations::areEnough).orElse(false)) {
-            join(founders.config().orElseThrow(), false);
+    /** Takes the next step of the founding. Call it before a poll, which writes the step. */
+    public void proceed() {
+        if (founding().isEmpty()) {
+            return;
+        }
+        FoundingRecord before = stored.record();
+        founding.proceed(founding().orElseThrow(), context.host().nanoTime())
+                .filter(this::namesSelf)
+                .ifPresent(record -> enter(founders.config().orElseThrow(), record));
+        if (!stored.record().equals(before)) {
+            founding.questions().forEach(this::answer);
+            invitations.introduceAgain();
         }
     }
 
-    private void join(GroupConfig group, boolean exists) {
-        stored.join(group, exists);
-        context.identity().joined(stored.group().orElseThrow());
-        LOG.info("{}: joined the group {}", context.name(), GroupSetup.describe(group));
+    private boolean namesSelf(FoundingRecord record) {
+        return record.idOf(context.self()) == stored.storageId();
     }
 
-    /**
-     * Sets the members according to the log. Introduces this replica to the members that it does not know yet, and
-     * reports their addresses to the node.
-     */
+    private void enter(GroupConfig group, FoundingRecord record) {
+        stored.enter(group, record);
+        LOG.info("{}: joined the group {}", context.name(), GroupSetup.describe(group));
+        entered(stored.group().orElseThrow());
+    }
+
+    private void entered(GroupConfig group) {
+        context.identity().joined(group);
+        if (!context.formWithout().isEmpty()) {
+            LOG.warn(
+                    "{}: the group is formed; remove formWithout {} from the settings. With it, founders that lose their"
+                            + " storages could form a second, empty group while the others are away",
+                    context.name(),
+                    new TreeSet<>(context.formWithout()));
+        }
+    }
+
+    /** Sets the members according to the log, and reports their addresses to the node. */
     public void follow(Membership members) {
-        stored.follow(context.self(), members);
+        stored.follow(members);
         if (peers.isListed()) {
             setup.kind().requireListedIn(members, context.self());
         }
         addresses.follow(members);
-        invitations.withdraw(members.members().keySet());
+        mismatches.membersChanged();
         invitations.introduceAgain();
     }
 
-    /** Handles an introduction. The reply is sent after the peer's storage id is durable. */
-    public void onHello(PeerId from, long storageId, Introduction introduction) {
-        joinGroupOf(introduction);
-        if (fence.refuses(from, storageId) || mayBeRemovedFounder(from, introduction)) {
-            return;
-        }
-        if (introductions.isSameGroup(from, introduction)) {
-            // A late introduction can come from a lost storage of the new member. Only its answer counts.
-            if (!invitations.isInvited(from)) {
-                peers.learn(from, storageId);
+    /** Handles an introduction or the reply to one. Returns whether the sender belongs to this group, or wants to. */
+    public boolean onGreeting(Greeting greeting) {
+        enterGroupOf(greeting);
+        if (!introductions.isSameGroup(greeting)) {
+            if (!greeting.isAnswer()) {
+                introductions.refuse(greeting);
             }
-            addresses.onIntroduction(from, introduction.getAddressesMap());
-            introductions.confirm(from, introduction.getInvitation());
-            invitations.sendHelloOnce(from);
-        } else {
-            introductions.refuse(from, storageId);
-        }
-    }
-
-    /**
-     * Returns whether the peer wants to form the group, but may be a removed member that has lost its storage. With the
-     * other removed members, it could form a second group. A replica that is not in its own log cannot tell.
-     */
-    private boolean mayBeRemovedFounder(PeerId from, Introduction introduction) {
-        if (!isMember() || introduction.getMember() || !introduction.hasGroup()) {
             return false;
+        } else if (greeting.kind() == Envelope.Kind.STORAGE_REPLACED) {
+            return true;
         }
-        boolean isRemoved = peers.isListed() && peers.membershipIndex() > 0 && !peers.isListed(from);
-        if (isRemoved && introductions.isNewMismatch(from)) {
-            LOG.warn("{}: {} is not a member any more; to add it again, use changeMembership", context.name(), from);
+        addresses.onIntroduction(greeting.from(), greeting.said().getAddressesMap());
+        if (isMember()) {
+            onGreetingAsMember(greeting);
+        } else if (greeting.isAnswer()) {
+            founding.onAnswer(greeting);
+        } else if (founding.onQuestion(greeting)) {
+            invitations.sendHello(greeting.from(), greeting.storageId());
         }
-        return isRemoved || !peers.isListed();
+        if (!greeting.isAnswer()) {
+            answer(greeting);
+        }
+        proceed();
+        return true;
     }
 
-    /**
-     * If this replica waits to join an existing group, joins the one whose member has introduced itself. A replica that was
-     * started as a founder needs an invitation.
-     */
-    private void joinGroupOf(Introduction introduction) {
-        boolean isInvited = founders.members().isEmpty() || introduction.getInvitation() != 0;
-        if (!isMember() && !stored.isRestored() && isInvited && introduction.getMember()) {
-            if (!setup.fits(introduction.getGroup())) {
-                throw new IllegalStateException("a member has introduced itself with a group of "
-                        + GroupSetup.describe(introduction.getGroup()) + ", but this replica was started with "
-                        + setup.engine().name() + " and other voters or settings; all members must have the same");
-            }
-            context.identity().learn(introduction.getGroupId());
-            join(introduction.getGroup(), true);
+    private void onGreetingAsMember(Greeting greeting) {
+        PeerId from = greeting.from();
+        invitations.onGreeting(greeting);
+        if (greeting.isInvitation() && greeting.said().hasPlace() && !peers.isListed()) {
+            stored.setPlace(Optional.of(greeting.said().getPlace()));
+            invitations.introduceAgain();
+        }
+        if (adoption.onGreeting(greeting)) {
+            mismatches.membersChanged();
+            invitations.introduceAgain();
+        }
+        boolean isOther = peers.isOther(from, greeting.storageId());
+        if (isOther) {
+            mismatches.report(from, greeting.storageId());
+        }
+        // Without an agreed record, only newer members tell a later storage from one of another group.
+        boolean isOfThisGroup = !isOther
+                || (greeting.record().isAgreed() && stored.record().isAgreed())
+                || greeting.said().getMembershipIndex() > peers.membershipIndex();
+        if (greeting.isOfMember() && isOfThisGroup) {
+            peers.meet(from, greeting.storageId());
+        }
+        if (greeting.isOfMember() && !setup.kind().hasState() && peers.counts(from, greeting.storageId())) {
+            context.identity().learn(greeting.said().getGroupId());
         }
     }
 
-    /**
-     * Handles a confirmation that the peer has stored the id of this storage. Ignores it if the peer had other settings
-     * when it sent the confirmation.
-     */
-    public void onConfirmed(PeerId from, long storageId, Introduction introduction) {
-        joinGroupOf(introduction);
-        boolean isLate = invitations.isLate(from, introduction.getInvitation());
-        if (isLate || !introductions.isSameGroup(from, introduction)) {
+    /** A founder of an old build takes each answer as a promise that no other storage of it is known. */
+    private void answer(Greeting question) {
+        PeerId from = question.from();
+        boolean knowsNoOther = isMember()
+                ? peers.isListed() && peers.counts(from, question.storageId())
+                : stored.record().orElse(from, question.storageId()).idOf(from) == question.storageId();
+        if (knowsNoOther || question.isOfMember() || !question.isOfOldBuild()) {
+            introductions.confirm(question);
+        }
+    }
+
+    /** Enters the group of a member that invites this storage, or that tells an agreed record with it. */
+    private void enterGroupOf(Greeting greeting) {
+        FoundingRecord record = greeting.record();
+        boolean isWanted = greeting.isInvitation() || (greeting.isAnswer() && record.isAgreed() && namesSelf(record));
+        if (isMember() || stored.isRestored() || !isWanted || introductions.hasOtherFounders(greeting)) {
             return;
         }
-        peers.learn(from, storageId);
-        addresses.onIntroduction(from, introduction.getAddressesMap());
-        invitations.answered(from, storageId);
-        boolean isOfMember = introduction.getMember() && !fence.isOther(from, storageId);
-        confirmations.add(from, isOfMember, introduction);
-        if (isOfMember && !setup.kind().hasState() && isMember() && peers.isListed(from)) {
-            context.identity().learn(introduction.getGroupId());
+        GroupConfig group = greeting.said().getGroup();
+        if (!setup.fits(group)) {
+            throw new IllegalStateException("a member has introduced itself with a group of "
+                    + GroupSetup.describe(group) + ", but this replica was started with "
+                    + setup.engine().name() + " and other voters or settings; all members must have the same");
         }
-        joinIfConfirmed();
+        context.identity().learn(greeting.said().getGroupId());
+        // What one member has noted is no reason to count oneself.
+        enter(group, record.only(name -> record.isAgreed() || !name.equals(context.self())));
+        founding.questions().forEach(this::answer);
     }
 
     /**
      * Handles a report that the peer was started with other voters or settings. Throws if the peer is a member, because
      * then the configuration of this replica is wrong.
      */
-    public void onConfigMismatch(PeerId from, Introduction introduction) {
+    public void onConfigMismatch(Greeting report) {
         // Founders that were given after the start may be outdated. The group can still invite this replica.
-        if (!introductions.isSameGroup(from, introduction)
-                && introduction.getMember()
+        if (!founding.isOutdated(report)
+                && !introductions.isSameGroup(report)
+                && report.isOfMember()
                 && !isMember()
-                && !setup.mayFound()) {
-            throw new IllegalStateException(introductions.mismatch(from, introduction));
+                && setup.founders().isPresent()) {
+            throw new IllegalStateException(introductions.mismatch(report));
         }
     }
 
@@ -216,7 +246,11 @@ public final class GroupFormation {
         return fence;
     }
 
-    Confirmations confirmations() {
-        return confirmations;
+    public StorageMismatches mismatches() {
+        return mismatches;
+    }
+
+    public Adoption adoption() {
+        return adoption;
     }
 }

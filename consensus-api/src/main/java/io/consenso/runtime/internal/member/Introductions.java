@@ -11,12 +11,12 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Introduction;
+import io.consenso.runtime.proto.Place;
 import io.consenso.spi.Frame;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -36,11 +36,10 @@ public final class Introductions {
     private final MemberAddresses addresses;
     private final Set<PeerId> mismatched = new HashSet<>();
 
-    /** The peers whose introductions must be answered, with the numbers of their introductions. */
-    private final Map<PeerId, Long> toConfirm = new LinkedHashMap<>();
+    /** The frames to send after the next write. */
+    private final Set<Reply> replies = new LinkedHashSet<>();
 
-    /** The peers that know a lost storage of this replica, with the id of that storage. They must learn the new one. */
-    private final Map<PeerId, Long> toReplace = new LinkedHashMap<>();
+    private record Reply(PeerId to, long storageId, Envelope.Kind kind, long number, long replacedStorageId) {}
 
     Introductions(
             ReplicaContext context,
@@ -55,19 +54,36 @@ public final class Introductions {
         this.addresses = addresses;
     }
 
-    /** Confirms the introduction with this number after the next write. */
-    void confirm(PeerId peer, long number) {
-        toConfirm.put(peer, number);
+    /** Introduces this replica. If it is a member, a number invites the peer. */
+    void hello(PeerId peer, long storageId, long number, Optional<Place> invitedTo) {
+        Introduction.Builder hello = introduction().setInvitation(number);
+        invitedTo.ifPresent(hello::setPlace);
+        frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(hello));
     }
 
-    /** Tells the peer after the next write that this storage replaces the lost one. */
-    void replace(PeerId peer, long lostId) {
-        toReplace.put(peer, lostId);
+    /** Answers after the next write. */
+    void confirm(Greeting question) {
+        replies.add(
+                new Reply(question.from(), question.storageId(), Envelope.Kind.HELLO_CONFIRMED, question.number(), 0));
+    }
+
+    /**
+     * Tells a peer with outdated members after the next write that this storage replaces the lost one. An old build
+     * accepts no entries from it otherwise. It then counts this storage for the lost one. That is safe, because this one
+     * has stored the removal of the lost one, and so votes for no replica that lacks it.
+     */
+    void tellReplaced(PeerId peer, long storageId, long lostId) {
+        replies.add(new Reply(peer, storageId, Envelope.Kind.STORAGE_REPLACED, 0, lostId));
     }
 
     /** Tells the peer that it was started for another group. */
-    void refuse(PeerId peer, long storageId) {
-        frames.sendTo(storageId, peer, Envelope.Kind.CONFIG_MISMATCH, own());
+    void refuse(Greeting greeting) {
+        frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(introduction()));
+    }
+
+    /** Returns whether this storage wants the leader to replace the lost one. */
+    boolean asksForReplacement() {
+        return context.replaceLostStorage() && !stored.peers().isListed();
     }
 
     /** Returns true once for each peer that does not fit, so that it causes one warning. */
@@ -75,84 +91,71 @@ public final class Introductions {
         return mismatched.add(peer);
     }
 
-    /** Returns the introduction of this replica. */
-    Frame own() {
-        return own(0, 0);
-    }
-
-    Frame own(long replacedStorageId, long number) {
-        return frame(introduction(replacedStorageId, number));
-    }
-
     private static Frame frame(Introduction.Builder introduction) {
         return Frame.of(Headers.encode(introduction.build()));
     }
 
-    private Introduction.Builder introduction(long replacedStorageId, long number) {
+    private Introduction.Builder introduction() {
         Introduction.Builder introduction = Introduction.newBuilder()
                 .setMember(stored.isMember())
                 .setMembershipIndex(stored.peers().membershipIndex())
                 .setGroupId(context.identity().groupId())
-                .setReplacedStorageId(replacedStorageId)
-                .setInvitation(number)
+                .setRecord(stored.record().encode())
+                .setReplaces(asksForReplacement())
                 .putAllAddresses(addresses.toSend());
+        context.formWithout().stream().sorted().map(PeerId::value).forEach(introduction::addFormWithout);
         group().ifPresent(introduction::setGroup);
+        stored.place().filter(place -> asksForReplacement()).ifPresent(introduction::setPlace);
         return introduction;
-    }
-
-    /** Returns whether the log has admitted a later storage of this founder than the one that this replica has met. */
-    boolean isSuperseded(PeerId peer) {
-        return stored.founders()
-                .filter(members -> stored.peers().isSuperseded(peer, members))
-                .isPresent();
     }
 
     private Optional<GroupConfig> group() {
         return stored.isMember() ? stored.group() : founders.config();
     }
 
-    /**
-     * Returns the confirmations to send after the next write. It stores the confirmed storage ids, and the log entry that
-     * added the storage of this replica.
-     */
+    /** Returns the frames to send after the next write, which stores all that they say. */
     public List<FrameSender.Prepared<?>> takeReplies() {
-        if (toConfirm.isEmpty() && toReplace.isEmpty()) {
+        if (replies.isEmpty()) {
             return List.of();
         }
         List<FrameSender.Prepared<?>> taken = new ArrayList<>();
-        toConfirm.forEach((peer, number) -> {
-            Frame confirmation = frame(introduction(0, number).setSuperseded(isSuperseded(peer)));
-            taken.add(frames.prepare(peer, Envelope.Kind.HELLO_CONFIRMED, confirmation));
-        });
-        toConfirm.clear();
-        toReplace.forEach((peer, lostId) -> {
-            Frame replacement = own(lostId, 0);
-            taken.add(frames.prepare(peer, Envelope.Kind.STORAGE_REPLACED, replacement));
-        });
-        toReplace.clear();
+        for (Reply reply : replies) {
+            Frame content =
+                    frame(introduction().setInvitation(reply.number).setReplacedStorageId(reply.replacedStorageId));
+            taken.add(frames.prepare(reply.storageId, reply.to, reply.kind, content));
+        }
+        replies.clear();
         return taken;
     }
 
     /** Returns whether the peer belongs to the same group, or wants to join it. */
-    boolean isSameGroup(PeerId from, Introduction introduction) {
-        boolean isSame =
-                introduction.hasGroup() ? group().equals(Optional.of(introduction.getGroup())) : stored.isMember();
+    boolean isSameGroup(Greeting greeting) {
+        Introduction said = greeting.said();
+        boolean isSame = said.hasGroup() ? group().equals(Optional.of(said.getGroup())) : stored.isMember();
         long own = context.identity().groupId();
-        isSame &= own == 0 || introduction.getGroupId() == 0 || introduction.getGroupId() == own;
-        if (!isSame && group().isPresent() && introduction.hasGroup() && isNewMismatch(from)) {
-            LOG.warn("{}: {}", context.name(), mismatch(from, introduction));
+        isSame &= own == 0 || said.getGroupId() == 0 || said.getGroupId() == own;
+        isSame &= !hasOtherFounders(greeting);
+        if (!isSame && group().isPresent() && said.hasGroup() && isNewMismatch(greeting.from())) {
+            LOG.warn("{}: {}", context.name(), mismatch(greeting));
         }
         return isSame;
     }
 
-    String mismatch(PeerId from, Introduction introduction) {
-        Optional<GroupConfig> own = group();
-        if (own.map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(introduction.getGroup())))) {
-            return "ignores " + from + ", which belongs to another group with the same name: "
-                    + GroupSetup.describe(introduction.getGroup()) + ". To add the replica that is wrong, start it "
+    /** Returns whether the data of this replica is of a group that other storages have founded than the peer's. */
+    boolean hasOtherFounders(Greeting greeting) {
+        return (stored.isMember() ? greeting.isOfMember() : stored.engine().isPresent())
+                && (stored.record().isBound() || greeting.record().isBound())
+                && stored.record().contradicts(greeting.record());
+    }
+
+    String mismatch(Greeting greeting) {
+        GroupConfig other = greeting.said().getGroup();
+        if (group().map(GroupSetup::asFormed).equals(Optional.of(GroupSetup.asFormed(other)))) {
+            return "ignores " + greeting.from() + ", which belongs to another group with the same name: "
+                    + GroupSetup.describe(other) + ". To add the replica that is wrong, start it "
                     + "with an empty storage and join";
         }
-        return "peer " + from + " was started for a group of " + GroupSetup.describe(introduction.getGroup())
+        return "peer " + greeting.from() + " was started for a group of " + GroupSetup.describe(other)
                 + ", this replica for one of "
                 + group().map(GroupSetup::describe).orElse("unknown members") + "; all members must have the same";
     }

@@ -4,18 +4,16 @@ package io.consenso.runtime.internal.member;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.FrameSender;
-import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.proto.Place;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks peers for their storage ids until they have answered: the other founders, the members that this replica does not
- * know yet, and the processes that will become members. Loop lane only.
+ * Decides when this replica introduces itself, and repeats that until the peers have answered: the other founders, the
+ * processes that will become members, and the members from which it needs something. Loop lane only.
  */
 public final class Invitations {
     private static final Logger LOG = LoggerFactory.getLogger(Invitations.class);
@@ -33,93 +31,97 @@ public final class Invitations {
     private final ReplicaContext context;
     private final Founders founders;
     private final StoredState stored;
-    private final PeerStorages peers;
-    private final FrameSender frames;
     private final MemberAddresses addresses;
     private final Introductions introductions;
-    private final Confirmations confirmations;
-    private final Set<PeerId> introducedTo = new HashSet<>();
+    private final Founding founding;
+    private final Adoption adoption;
 
-    /** Processes that will become members, with the storage that has answered the invitation; 0 before the answer. */
-    private final Map<PeerId, Long> invited = new TreeMap<>();
+    /** The processes that will become members. */
+    private final Map<PeerId, Invitation> invited = new TreeMap<>();
 
-    /**
-     * The number of the last invitation; 0 before the first one. The former storage of an invited process may have sent
-     * answers to earlier introductions, which can arrive late. They must not count.
-     */
-    private long invitation;
-
-    /** Processes that have sent messages to this member although its log does not contain them. */
-    private final Set<PeerId> unlisted = new TreeSet<>();
-
-    private Set<PeerId> missingLogged = Set.of();
-
-    private boolean isLossLogged;
+    /** The pauses between the introductions to a peer whose frames this replica does not accept. */
+    private final Map<PeerId, Backoff> strangers = new HashMap<>();
 
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
-
+    private String warned = "";
     private volatile boolean isComplete;
+
+    /** @param number tells the answer from a late one of the former storage of the process */
+    private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
 
     Invitations(
             ReplicaContext context,
             Founders founders,
             StoredState stored,
-            FrameSender frames,
             MemberAddresses addresses,
             Introductions introductions,
-            Confirmations confirmations) {
+            Founding founding,
+            Adoption adoption) {
         this.context = context;
         this.founders = founders;
         this.stored = stored;
-        peers = stored.peers();
-        this.frames = frames;
         this.addresses = addresses;
         this.introductions = introductions;
-        this.confirmations = confirmations;
+        this.founding = founding;
+        this.adoption = adoption;
+    }
+
+    /**
+     * Lets a process enter the group, and asks for its storage id.
+     *
+     * @param place the one that it gets back, if it has lost the storage of a voter
+     */
+    void invite(PeerId peer, Optional<Place> place) {
+        invited.put(peer, new Invitation(newNumber(), place, OptionalLong.empty()));
+        introduceAgain();
+    }
+
+    /** Invites the sender once, unless it is invited already. */
+    void inviteOnce(Greeting asker) {
+        if (!isInvited(asker.from())) {
+            introductions.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
+        }
+    }
+
+    private long newNumber() {
+        return context.host().random().nextLong() | 1;
     }
 
     boolean isInvited(PeerId peer) {
         return invited.containsKey(peer);
     }
 
-    /** Returns whether the peer is invited, but its answer is to an earlier introduction. */
-    boolean isLate(PeerId peer, long number) {
-        return isInvited(peer) && number != invitation;
-    }
-
-    /** Records the storage of the peer, if it is invited. */
-    void answered(PeerId peer, long storageId) {
-        invited.replace(peer, storageId);
-    }
-
-    /** Asks the sender of a frame. It may lead the group although this replica has missed the entry that added it. */
-    void heardUnknown(PeerId peer) {
-        if (unlisted.add(peer)) {
-            isComplete = false;
+    /** Records the answer to an invitation. Repeats the invitation at once if the process has only now started. */
+    void onGreeting(Greeting greeting) {
+        Invitation open = invited.get(greeting.from());
+        if (open == null) {
+            return;
+        } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() == open.number) {
+            invited.put(
+                    greeting.from(), new Invitation(open.number, open.place, OptionalLong.of(greeting.storageId())));
+        } else if (!greeting.isAnswer() && open.answer.isEmpty()) {
+            heardUnknown(greeting.from(), greeting.storageId());
         }
-        sendHelloOnce(peer);
-    }
-
-    /**
-     * Asks a process that will become a member for its storage id. {@link PeerStorages#storageOf} returns the id when it
-     * is known. If the process is a member now, only {@link #answerOf} returns it.
-     */
-    void invite(PeerId peer) {
-        peers.forget(peer);
-        invited.put(peer, Envelope.ANY_STORAGE);
-        invitation = context.host().random().nextLong() | 1;
-        introduceAgain();
     }
 
     /** Returns the storage that has answered the invitation. */
     OptionalLong answerOf(PeerId peer) {
-        long answer = invited.getOrDefault(peer, Envelope.ANY_STORAGE);
-        return answer == Envelope.ANY_STORAGE ? OptionalLong.empty() : OptionalLong.of(answer);
+        Invitation open = invited.get(peer);
+        return open == null ? OptionalLong.empty() : open.answer;
     }
 
     /** Stops asking for the storage id. */
     void withdraw(Set<PeerId> peers) {
         invited.keySet().removeAll(peers);
+    }
+
+    /** Asks the sender of a frame. It may lead the group although this replica has missed the entry that added it. */
+    void heardUnknown(PeerId peer, long storageId) {
+        Backoff pauses =
+                strangers.computeIfAbsent(peer, unused -> new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2)));
+        if (pauses.tryNow(context.host().nanoTime())) {
+            sendHello(peer, storageId);
+        }
     }
 
     /** Returns whether the reply of a peer may be missing. Any thread. */
@@ -129,13 +131,15 @@ public final class Invitations {
 
     /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
     public void onConnect(PeerId peer) {
-        introducedTo.remove(peer);
-        sendHelloOnce(peer);
+        if (missing().contains(peer)) {
+            sendHello(peer, Envelope.ANY_STORAGE);
+        }
     }
 
     void introduceAgain() {
         isComplete = false;
         backoff.reset();
+        strangers.clear();
     }
 
     /**
@@ -150,95 +154,70 @@ public final class Invitations {
         if (missing.isEmpty()) {
             // Later calls, one per run of the loop, can return early until the members change.
             isComplete = stored.isMember();
-            unlisted.clear();
             return Long.MAX_VALUE;
         }
         if (nowNanos >= backoff.dueAtNanos()) {
-            logMissing(missing);
-            missing.forEach(this::sendHello);
-            introducedTo.clear();
-            if (!invited.isEmpty()) {
+            warnOfFounding(missing);
+            missing.forEach(peer -> sendHello(peer, Envelope.ANY_STORAGE));
+            if (missing.stream().anyMatch(this::isInvited)) {
                 // The application waits for the answer of a new member.
                 backoff.reset();
             }
             backoff.tryNow(nowNanos);
         }
-        return backoff.dueAtNanos();
+        return Math.min(backoff.dueAtNanos(), founding.wakeAt(nowNanos));
     }
 
     private List<PeerId> missing() {
-        List<PeerId> missing = new ArrayList<>();
-        Set<PeerId> others = new TreeSet<>(invited.keySet());
-        others.addAll(unlisted);
-        for (PeerId peer : stored.isMember() ? peers.peersWith(others) : founders()) {
-            if (!peer.equals(context.self())
-                    && (!hasAnswered(peer) || (stored.isMember() && addresses.needsReplyOf(peer)))) {
-                missing.add(peer);
-            }
-        }
-        return missing;
+        Set<PeerId> peers = new TreeSet<>(invited.keySet());
+        peers.addAll(
+                stored.isMember()
+                        ? stored.peers().names()
+                        : founders.members()
+                                .<Set<PeerId>>map(Membership::voters)
+                                .orElse(Set.of()));
+        peers.remove(context.self());
+        return peers.stream().filter(this::isMissing).toList();
     }
 
-    private boolean hasAnswered(PeerId peer) {
-        if (!stored.isMember()) {
-            return confirmations.contains(peer);
+    private boolean isMissing(PeerId peer) {
+        if (isInvited(peer)) {
+            return answerOf(peer).isEmpty();
         }
-        return (invited.containsKey(peer) ? answerOf(peer) : peers.storageOf(peer)).isPresent();
-    }
-
-    private Set<PeerId> founders() {
-        return founders.members().map(Membership::voters).orElse(Collections.emptySortedSet());
+        return !stored.isMember()
+                || addresses.needsReplyOf(peer)
+                || adoption.awaits(peer)
+                || (introductions.asksForReplacement() && stored.place().isPresent());
     }
 
     /** Warns only after several seconds, because processes never start at the same moment. */
-    private void logMissing(List<PeerId> missing) {
-        Set<PeerId> now = Set.copyOf(missing);
-        if (isStartedAsFounder() && !isLossLogged && backoff.isLongest() && !now.equals(missingLogged)) {
-            missingLogged = now;
-            LOG.warn(
-                    "{}: waits for all voters to form the group; no reply yet from {}. If one of them cannot be "
-                            + "started, start the others with formWithout",
-                    context.name(),
-                    missing);
+    private void warnOfFounding(List<PeerId> others) {
+        if (stored.isMember() || !backoff.isLongest()) {
+            return;
         }
+        List<PeerId> silent =
+                others.stream().filter(peer -> !founding.hasAnswerOf(peer)).toList();
+        String problem = "";
+        if (!founding.boundOtherwise().isEmpty()) {
+            problem =
+                    "cannot form the group, because " + founding.boundOtherwise() + " have begun to form it with other"
+                            + " storages. If no founder is a member, stop all of them, delete their data and start them again";
+        } else if (!silent.isEmpty() && founders.setup().founders().isPresent() && !founding.knowsGroup()) {
+            problem = "waits for all voters to form the group; no reply yet from " + silent
+                    + ". If one of them cannot be started, start all others with the same formWithout";
+        }
+        if (!problem.isEmpty() && !problem.equals(warned)) {
+            LOG.warn("{}: {}", context.name(), problem);
+        }
+        warned = problem;
     }
 
-    private boolean isStartedAsFounder() {
-        return !stored.isMember() && founders.setup().founders().isPresent();
-    }
-
-    void sendHello(PeerId peer) {
-        if (invited.containsKey(peer)) {
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own(0, invitation));
-        } else if (stored.isMember()) {
-            frames.send(peer, Envelope.Kind.HELLO, introductions.own());
+    void sendHello(PeerId peer, long storageId) {
+        Invitation open = invited.get(peer);
+        if (open != null) {
+            introductions.hello(peer, storageId, open.number, open.place);
         } else {
-            // The storage of the peer that this replica knows may be lost.
-            frames.sendToAnyStorage(peer, Envelope.Kind.HELLO, introductions.own());
-        }
-    }
-
-    /**
-     * Sends an introduction to a peer that is running, if its reply is missing. Does so only once until the next retry.
-     * Otherwise two new replicas whose replies are lost would exchange introductions endlessly.
-     */
-    void sendHelloOnce(PeerId peer) {
-        if (missing().contains(peer) && introducedTo.add(peer)) {
-            sendHello(peer);
-        }
-    }
-
-    /** If this replica has an empty storage, says once how it can return to a group that knows another one. */
-    void logLostStorage() {
-        if (!stored.isMember() && !isLossLogged && !founders.setup().mayFound()) {
-            isLossLogged = true;
-            LOG.warn(
-                    "{}: the group knows another storage of {}, which contains promises to the group. This replica waits. "
-                            + "If it was started with a wrong directory, restart it with the right one. If the storage "
-                            + "is lost, call replaceStorage({}) on the leader, or run consenso replace-disk",
-                    context.name(),
-                    context.self(),
-                    context.self());
+            introductions.hello(peer, storageId, stored.isMember() ? 0 : founding.numberFor(peer), Optional.empty());
         }
     }
 }

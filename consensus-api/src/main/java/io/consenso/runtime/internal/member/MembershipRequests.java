@@ -13,21 +13,21 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.FoundingRecord;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +47,11 @@ public final class MembershipRequests {
     private final VersionAgreement versions;
     private final Supplier<Version> version;
 
+    private Optional<Membership> followed = Optional.empty();
+
+    /** The index since which the members have only gained storage ids. No request fails because of such an entry. */
+    private long sameSince;
+
     // Guarded by this.
     private final List<Request> requests = new ArrayList<>();
     private Optional<ConsensusException.Halted> closed = Optional.empty();
@@ -59,6 +64,7 @@ public final class MembershipRequests {
         private final CompletableFuture<Membership> future;
         private final long beginsBeforeNanos;
         private boolean isInvited;
+        private Set<PeerId> invited = Set.of();
         private boolean isSubmitted;
         private Optional<String> refusal = Optional.empty();
         private boolean isBegun;
@@ -87,7 +93,8 @@ public final class MembershipRequests {
 
         /** Older builds refuse white space. A blank address stays, because an empty one has a meaning. */
         private static Membership withStrippedAddresses(Membership members) {
-            return with(members, (peer, member) -> {
+            SortedMap<PeerId, Member> details = new TreeMap<>(members.members());
+            details.replaceAll((peer, member) -> {
                 String address = member.address();
                 return new Member(
                         member.number(),
@@ -95,6 +102,13 @@ public final class MembershipRequests {
                         address.isBlank() ? address : address.strip(),
                         member.isWitness());
             });
+            return new Membership(
+                    members.index(),
+                    members.voters(),
+                    members.learners(),
+                    Optional.empty(),
+                    details,
+                    members.numbered());
         }
     }
 
@@ -128,6 +142,11 @@ public final class MembershipRequests {
 
     public synchronized boolean isIdle() {
         return requests.isEmpty();
+    }
+
+    /** Returns whether the engine was asked for a change that has not ended. */
+    public synchronized boolean isSubmitted() {
+        return requests.stream().anyMatch(request -> request.isSubmitted);
     }
 
     /** Passes requests to the engine when the storage ids of all new members are known. */
@@ -165,7 +184,7 @@ public final class MembershipRequests {
                 if (request.refusal.isEmpty()) {
                     request.isSubmitted = true;
                     versions.mayJoin(added(request, progress), progress.membership());
-                    engine.changeMembership(withStorageIds(request.requested));
+                    engine.changeMembership(withStorageIds(request.requested, progress.membership()));
                 }
             }
         }
@@ -198,15 +217,17 @@ public final class MembershipRequests {
     private void invite(Request request, Progress progress) {
         request.refusal = request.returning
                 .filter(peer -> peer.equals(context.self())
-                        || stored.peers().storageOf(peer).isEmpty())
+                        || (stored.peers().counted(peer) == FoundingRecord.NONE
+                                && stored.record().isAgreed()))
                 .map(peer -> "the group knows no lost storage of " + peer);
         if (request.refusal.isPresent()) {
             return;
         }
         try {
             request.withdrawAddresses = offerAddresses(request, progress.membership());
-            added(request, progress).forEach(invitations::invite);
-            request.returning.ifPresent(invitations::invite);
+            request.invited = added(request, progress);
+            request.returning.ifPresent(request.invited::add);
+            request.invited.forEach(peer -> invite(peer, progress.membership()));
             // A voter may have failed a moment ago.
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
@@ -230,18 +251,37 @@ public final class MembershipRequests {
         return context.node().addresses().offer(addresses, checked);
     }
 
-    /** Asks new members again whose connection has ended after their answer. They may now run another build. */
+    private void invite(PeerId peer, Membership members) {
+        invitations.invite(
+                peer,
+                Optional.of(peer)
+                        .filter(members::isVoter)
+                        .map(voter -> Place.newBuilder()
+                                .setAddress(members.member(voter).address())
+                                .setWitness(members.isWitness(voter))
+                                .build()));
+    }
+
+    /**
+     * Asks new members again whose connection has ended after their answer. They may now run another build. Another
+     * request may also have withdrawn the invitation.
+     */
     private void inviteAgainIfForgotten(Request request, Progress progress) {
-        if (!request.isSubmitted && request.refusal.isEmpty()) {
-            versions.silent(added(request, progress)).stream()
-                    .filter(peer -> stored.peers().storageOf(peer).isPresent())
-                    .forEach(invitations::invite);
+        if (request.isBegun || request.refusal.isPresent()) {
+            return;
+        }
+        Set<PeerId> silent = request.isSubmitted ? Set.of() : versions.silent(added(request, progress));
+        for (PeerId peer : request.invited) {
+            if (!invitations.isInvited(peer)
+                    || (silent.contains(peer) && invitations.answerOf(peer).isPresent())) {
+                invite(peer, progress.membership());
+            }
         }
     }
 
     /** Returns why the storage of a member that has answered cannot be replaced; empty if it can. */
     private Optional<String> returnRefusal(PeerId peer) {
-        return stored.peers().storageOf(peer).equals(invitations.answerOf(peer))
+        return stored.peers().counts(peer, invitations.answerOf(peer).orElseThrow())
                 ? Optional.of(peer + " still uses the storage that the group knows")
                 : Optional.empty();
     }
@@ -274,35 +314,42 @@ public final class MembershipRequests {
      */
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
-        unknown.removeIf(peer ->
-                peer.equals(context.self()) || stored.peers().storageOf(peer).isPresent());
+        unknown.removeIf(peer -> storageOf(peer) != FoundingRecord.NONE);
         request.returning.filter(peer -> invitations.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }
 
-    private Membership withStorageIds(Membership requested) {
-        return with(requested, (peer, member) -> {
-            OptionalLong known = peer.equals(context.self())
-                    ? OptionalLong.of(stored.storageId())
-                    : stored.peers().storageOf(peer);
-            return new Member(member.number(), known.orElse(member.storageId()), member.address(), member.isWitness());
-        });
+    private long storageOf(PeerId peer) {
+        return stored.peers().isMember(peer)
+                ? stored.peers().counted(peer)
+                : invitations.answerOf(peer).orElse(FoundingRecord.NONE);
     }
 
-    private static Membership with(Membership requested, BiFunction<PeerId, Member, Member> details) {
-        SortedMap<PeerId, Member> members = new TreeMap<>(requested.members());
-        members.replaceAll(details);
-        return new Membership(
-                requested.index(),
-                requested.voters(),
-                requested.learners(),
-                Optional.empty(),
-                members,
-                requested.numbered());
+    private Membership withStorageIds(Membership requested, Membership current) {
+        Membership known = StorageIds.added(current, this::storageOf);
+        return StorageIds.replaced(
+                requested,
+                indexOf(requested, current),
+                peer -> known.contains(peer) ? known.member(peer).storageId() : storageOf(peer));
+    }
+
+    /** Returns the index of the members from which the request counts as derived. */
+    private long indexOf(Membership requested, Membership current) {
+        return requested.index() >= sameSince && requested.index() < current.index()
+                ? current.index()
+                : requested.index();
     }
 
     /** Completes the requests that the last poll has decided. */
     public synchronized void follow(Progress progress, long nowNanos) {
+        Membership members = progress.membership();
+        if (!followed.equals(Optional.of(members))) {
+            if (followed.filter(before -> StorageIds.areOnlyAdded(before, members))
+                    .isEmpty()) {
+                sameSince = members.index();
+            }
+            followed = Optional.of(members);
+        }
         requests.removeIf(request -> isDecided(request, progress, nowNanos));
     }
 
@@ -311,17 +358,21 @@ public final class MembershipRequests {
         boolean isWanted = leadsTo(members, request.requested);
         if (isWanted && members.change().isEmpty() && members.index() <= progress.commitIndex()) {
             request.withdrawAddresses.run();
+            invitations.withdraw(request.invited);
             context.callbacks().complete(() -> request.future.complete(members));
             return true;
         }
-        request.isBegun |= isWanted;
+        if (isWanted && !request.isBegun) {
+            request.isBegun = true;
+            invitations.withdraw(request.invited);
+            request.invited = Set.of();
+        }
         long age = nowNanos - request.beginsBeforeNanos;
         Optional<ConsensusException> failure =
                 request.isBegun ? failureAfterBegin(isWanted, age) : failureBeforeBegin(request, progress, age);
         failure.ifPresent(reason -> {
             request.withdrawAddresses.run();
-            invitations.withdraw(request.requested.members().keySet());
-            request.returning.map(Set::of).ifPresent(invitations::withdraw);
+            invitations.withdraw(request.invited);
             context.callbacks().fail(request.future, reason);
         });
         return failure.isPresent();
@@ -365,7 +416,9 @@ public final class MembershipRequests {
                             + progress.leader().map(PeerId::value).orElse("none is known"),
                     progress.leader()));
         }
-        Optional<String> refusal = MembershipChange.refusal(progress.membership(), request.requested);
+        Membership requested = request.requested;
+        Optional<String> refusal = MembershipChange.refusal(
+                progress.membership(), StorageIds.at(requested, indexOf(requested, progress.membership())));
         if (refusal.isPresent()) {
             return refusal.map(ConsensusException.ChangeRefused::new);
         }

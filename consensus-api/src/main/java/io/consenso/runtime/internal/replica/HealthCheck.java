@@ -22,7 +22,12 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private String withAdvice(String problem) {
-        return advice.get().map(text -> problem + "; " + text).orElse(problem);
+        boolean isCutOff = !parts.loop.engine().isMember()
+                || parts.loop.progress().leader().isEmpty();
+        return advice.get()
+                .or(() -> parts.loop.engine().storageAdvice().filter(text -> isCutOff))
+                .map(text -> problem + "; " + text)
+                .orElse(problem);
     }
 
     Optional<String> damage() {

@@ -78,6 +78,7 @@ final class ReplicaAssembly {
         Log stored = context.storage().log(context.group());
         StoredState state = new StoredState(
                 stored.hardState(),
+                context.self(),
                 context.storage().storageId(),
                 setup.engine().name());
         StartChecks checks = new StartChecks(context, setup, state);

@@ -27,7 +27,7 @@ import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.member.LongIds;
-import io.consenso.runtime.internal.member.MembershipRequests;
+import io.consenso.runtime.internal.member.StorageReplacement;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ServedReplica;
@@ -158,25 +158,12 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced) {
-        return changeMembership(requested, Optional.empty(), isForced);
-    }
-
-    private CompletableFuture<Membership> changeMembership(
-            Membership requested, Optional<PeerId> returning, boolean isForced) {
-        CompletableFuture<Membership> future = new CompletableFuture<>();
-        try {
-            loop.operations()
-                    .changeMembership(
-                            new MembershipRequests.Request(requested, returning, isForced, future, deadline()));
-        } catch (ConsensusException refused) {
-            future.completeExceptionally(refused);
-        }
-        return future;
+        return loop.operations().changeMembership(requested, Optional.empty(), isForced);
     }
 
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
-        return new StorageReplacement(this::changeMembership, peer).begin(status().membership());
+        return new StorageReplacement(loop.operations()::changeMembership, peer).begin(status().membership());
     }
 
     /** Executes an administrative request on the leader. */

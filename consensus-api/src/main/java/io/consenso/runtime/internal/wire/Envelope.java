@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The prefix of every frame. It contains the storage ids of the sender and the receiver. A replica may lose its storage
- * while a frame is on its way. Frames to the old storage must not be processed with the new one, and frames from the
- * old storage must not be processed at all.
+ * while a frame is on its way. Frames to the old storage must not be processed with the new one, and an answer
+ * counts only for the storage that has sent it.
  *
  * @param kind the type of the content
  * @param storageId the sender's {@link io.consenso.spi.Storage#storageId()}
@@ -31,6 +31,9 @@ public record Envelope(
         Kind kind, long storageId, long addressee, Version version, Disks disks, int slowdown, Bytes content) {
     /** The frame may be processed with any storage of the receiver. */
     public static final long ANY_STORAGE = 0;
+
+    /** The sender counts no storage under the receiver's name. The receiver drops the frame and introduces itself. */
+    public static final long NO_STORAGE = Long.MIN_VALUE;
 
     /** The number of bytes before the content. */
     public static final int LENGTH = 40;
@@ -72,11 +75,11 @@ public record Envelope(
         SNAPSHOT_CHUNK(4),
         /** The receiver has sent a frame from a storage that differs from the one that the sender knows. */
         STORAGE_MISMATCH(5),
-        /** The sender has lost the storage that the receiver knows, as its operator has confirmed. */
+        /** The sender replaces the storage that the receiver knows. Only for 0.2 and 0.3, which learn from no other. */
         STORAGE_REPLACED(6),
         /** The sender introduces itself. */
         HELLO(7),
-        /** The sender has stored the receiver's storage id. This is the reply to HELLO and STORAGE_REPLACED. */
+        /** The reply to HELLO. What it says is durable. */
         HELLO_CONFIRMED(8),
         /** The receiver was started with other voters or settings than the sender. */
         CONFIG_MISMATCH(9),
@@ -100,6 +103,14 @@ public record Envelope(
         /** Returns the first byte of the frames of this kind. */
         public byte code() {
             return code;
+        }
+
+        /** Returns whether frames of this kind find out who the sender is, so that any storage may send them. */
+        public boolean isAboutStorages() {
+            return switch (this) {
+                case STORAGE_MISMATCH, STORAGE_REPLACED, HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> true;
+                default -> false;
+            };
         }
 
         /** Returns whether the frame has this kind, without parsing it. */

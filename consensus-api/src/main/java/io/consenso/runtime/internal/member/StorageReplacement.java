@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.replica;
+package io.consenso.runtime.internal.member;
 
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
  * Replaces the lost storage of a member by two changes of the members, because quorums count members by name. The new
  * storage must never vote for the lost one.
  */
-record StorageReplacement(Changes changes, PeerId peer) {
+public record StorageReplacement(Changes changes, PeerId peer) {
     /** Changes the members; see {@link MembershipRequests.Request}. */
-    interface Changes {
+    public interface Changes {
         CompletableFuture<Membership> change(Membership requested, Optional<PeerId> returning, boolean isForced);
     }
 
-    CompletableFuture<Membership> begin(Membership before) {
+    public CompletableFuture<Membership> begin(Membership before) {
         Membership.Member lost = before.member(peer);
         CompletableFuture<Membership> replaced = new CompletableFuture<>();
         var unused = changes.change(before.without(peer), Optional.of(peer), false)

@@ -1,0 +1,217 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.member;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.internal.log.FoundingRecord;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.RecordStage;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the founders agree on one {@link FoundingRecord}. Loop lane only.
+ *
+ * <p>The first founder collects the storage ids and proposes them. Each storage binds itself to one record, durably, even
+ * if that names an earlier storage of its replica. The record is agreed when a storage of <em>each</em> founder in it is
+ * bound to it. So no second record is agreed while one of them keeps its storage. A majority is not sufficient, because
+ * two majorities may share only a founder that has lost its storage in between.
+ */
+final class Founding {
+    /** How long the founders in {@code formWithout} get to answer. One of them may know that the group exists. */
+    private static final long GRACE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final ReplicaContext context;
+    private final Founders founders;
+    private final StoredState stored;
+    private final long graceEndsAt;
+
+    /** The last question of each peer. */
+    private final Map<PeerId, Greeting> questions = new TreeMap<>();
+
+    /** The numbers of this replica's questions. A new storage of a peer gets a new one, so a lost one is not heard. */
+    private final Map<PeerId, Long> numbers = new HashMap<>();
+
+    private final Map<PeerId, Greeting> answers = new TreeMap<>();
+
+    Founding(ReplicaContext context, Founders founders, StoredState stored) {
+        this.context = context;
+        this.founders = founders;
+        this.stored = stored;
+        graceEndsAt = context.host().nanoTime() + GRACE_NANOS;
+    }
+
+    long numberFor(PeerId peer) {
+        return numbers.computeIfAbsent(peer, unused -> context.host().random().nextLong() | 1);
+    }
+
+    /** Records a question. Returns whether the peer has news, so that it must be asked at once. */
+    boolean onQuestion(Greeting question) {
+        Greeting before = questions.put(question.from(), question);
+        if (before == null || before.storageId() != question.storageId()) {
+            numbers.remove(question.from());
+            answers.remove(question.from());
+            return true;
+        }
+        return !before.record().equals(question.record()) || before.isOfMember() != question.isOfMember();
+    }
+
+    void onAnswer(Greeting answer) {
+        if (answer.number() == numberFor(answer.from())) {
+            answers.put(answer.from(), answer);
+        }
+    }
+
+    /** Returns the questions to answer again when this replica has bound itself or has entered the group. */
+    Collection<Greeting> questions() {
+        return questions.values();
+    }
+
+    boolean hasAnswerOf(PeerId peer) {
+        return answers.containsKey(peer);
+    }
+
+    /** Returns whether a member has answered, so that the group exists. */
+    boolean knowsGroup() {
+        return answers.values().stream().anyMatch(Greeting::isOfMember);
+    }
+
+    /** Returns whether another storage has answered under the name of the sender. */
+    boolean isOutdated(Greeting greeting) {
+        Greeting answer = answers.get(greeting.from());
+        return answer != null && answer.storageId() != greeting.storageId();
+    }
+
+    /** Returns the founders that are bound to another record than this replica. Then neither can be agreed. */
+    List<PeerId> boundOtherwise() {
+        return answers.values().stream()
+                .filter(answer -> stored.record().isBound() && answer.record().isBound() && !isBoundLikeSelf(answer))
+                .map(Greeting::from)
+                .toList();
+    }
+
+    /** Returns when {@link #proceed} must be called without a new answer. */
+    long wakeAt(long nowNanos) {
+        return nowNanos < graceEndsAt && !context.formWithout().isEmpty() ? graceEndsAt : Long.MAX_VALUE;
+    }
+
+    /** Binds this storage if it is time. Returns the record of the group, once it is known. It may lack this storage. */
+    Optional<FoundingRecord> proceed(Membership voters, long nowNanos) {
+        Optional<FoundingRecord> agreed =
+                records().filter(FoundingRecord::isAgreed).findFirst();
+        if (agreed.isPresent()) {
+            agreed.ifPresent(this::bind);
+            return agreed;
+        } else if (answers.values().stream().anyMatch(answer -> answer.isOfOldBuild() || answer.isOfMember())) {
+            return isVouchedFor(voters) ? Optional.of(collected(voters)) : Optional.empty();
+        }
+        if (!stored.record().isBound()) {
+            records()
+                    .filter(FoundingRecord::isBound)
+                    .findFirst()
+                    .or(() -> mayPropose(voters, nowNanos) ? Optional.of(collected(voters)) : Optional.empty())
+                    .ifPresent(this::bind);
+        }
+        FoundingRecord own = stored.record();
+        boolean isAgreed = own.isBound() && needed(own.names()).allMatch(peer -> isBoundLikeSelf(answers.get(peer)));
+        return isAgreed ? Optional.of(own.at(RecordStage.AGREED)) : Optional.empty();
+    }
+
+    private Stream<FoundingRecord> records() {
+        return answers.values().stream().map(Greeting::record);
+    }
+
+    private Stream<PeerId> needed(Set<PeerId> names) {
+        return names.stream()
+                .filter(peer ->
+                        !peer.equals(context.self()) && !context.formWithout().contains(peer));
+    }
+
+    private boolean isBoundLikeSelf(@Nullable Greeting answer) {
+        return answer != null
+                && answer.record().isBound()
+                && answer.record().storages().equals(stored.record().storages());
+    }
+
+    private void bind(FoundingRecord record) {
+        stored.bind(founders.config().orElseThrow(), record.at(RecordStage.BOUND));
+    }
+
+    /** Returns the storages that have answered. What a storage has noted before comes first, because it may have data. */
+    private FoundingRecord collected(Membership voters) {
+        FoundingRecord all = records().reduce(stored.record(), FoundingRecord::merge);
+        for (Greeting answer : answers.values()) {
+            all = all.orElse(answer.from(), answer.storageId());
+        }
+        return all.orElse(context.self(), stored.storageId())
+                .only(voters::isVoter)
+                .at(RecordStage.NOTED);
+    }
+
+    /** All founders that have the same answers choose the same proposer: the first one that is not left out. */
+    private boolean mayPropose(Membership voters, long nowNanos) {
+        Set<PeerId> needed = Stream.concat(
+                        Stream.of(context.formWithout()),
+                        answers.values().stream().map(Greeting::formWithout))
+                .map(leftOut -> without(voters, leftOut))
+                .filter(rest -> rest.size() < voters.voters().size() && agreeToFormAlone(rest, voters))
+                .findFirst()
+                .orElse(voters.voters());
+        return needed.iterator().next().equals(context.self())
+                && haveAnswered(nowNanos < graceEndsAt ? voters.voters() : needed);
+    }
+
+    private boolean agreeToFormAlone(Set<PeerId> rest, Membership voters) {
+        EngineFactory<?> engine = founders.setup().engine();
+        return rest.size() >= Math.max(engine.writeQuorum(voters), engine.electionQuorum(voters))
+                && haveAnswered(rest)
+                && rest.stream()
+                        .allMatch(peer -> without(voters, formWithoutOf(peer)).equals(rest));
+    }
+
+    private Set<PeerId> formWithoutOf(PeerId peer) {
+        Greeting answer = answers.get(peer);
+        return answer == null ? context.formWithout() : answer.formWithout();
+    }
+
+    private static Set<PeerId> without(Membership voters, Set<PeerId> leftOut) {
+        Set<PeerId> rest = new TreeSet<>(voters.voters());
+        rest.removeAll(leftOut);
+        return rest;
+    }
+
+    private boolean haveAnswered(Set<PeerId> names) {
+        return names.stream().allMatch(peer -> peer.equals(context.self()) || answers.containsKey(peer));
+    }
+
+    /**
+     * Decides for founders of 0.2 and 0.3, which agree on no record. Each founder must confirm that it knows no other
+     * storage of this replica. For a storage of format 1, which has kept its promises, one member is sufficient.
+     */
+    private boolean isVouchedFor(Membership voters) {
+        List<Greeting> vouching =
+                answers.values().stream().filter(this::vouches).toList();
+        List<PeerId> names = vouching.stream().map(Greeting::from).toList();
+        return needed(voters.voters()).allMatch(names::contains)
+                || (stored.engine().isPresent() && vouching.stream().anyMatch(Greeting::isOfMember));
+    }
+
+    private boolean vouches(Greeting answer) {
+        if (answer.isOfOldBuild()) {
+            return !answer.said().getSuperseded();
+        }
+        return !answer.isOfMember() || answer.record().idOf(context.self()) == stored.storageId();
+    }
+}

@@ -1,0 +1,95 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.member;
+
+import static io.consenso.runtime.internal.log.FoundingRecord.NONE;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.Version;
+import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.PeerStorages;
+import io.consenso.runtime.internal.wire.Envelope;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Lets the leader log the storage ids that the members lack: that of a founder without which the group was formed, and
+ * the result of an {@link Adoption}. Loop lane only.
+ *
+ * <p>One entry is sufficient. It only adds votes, and a quorum keeps its size, so old and new quorums overlap. No entry
+ * changes an id.
+ */
+public final class StorageNaming {
+    private final PeerStorages peers;
+    private final Invitations invitations;
+    private final Adoption adoption;
+    private final VersionAgreement versions;
+    private final Supplier<Version> version;
+
+    /** The storages that have entered the group under a name without an id. */
+    private final Map<PeerId, Long> late = new HashMap<>();
+
+    private boolean isIdle = true;
+
+    public StorageNaming(
+            PeerStorages peers, GroupFormation formation, VersionAgreement versions, Supplier<Version> version) {
+        this.peers = peers;
+        invitations = formation.invitations();
+        adoption = formation.adoption();
+        this.versions = versions;
+        this.version = version;
+    }
+
+    /** Invites a late founder, and records its answer. */
+    public void onGreeting(Greeting greeting, Progress progress) {
+        PeerId from = greeting.from();
+        if (progress.role() != Role.LEADER || !lacksId(from) || adoption.isOpen()) {
+            return;
+        }
+        if (greeting.kind() == Envelope.Kind.HELLO) {
+            invitations.inviteOnce(greeting);
+        } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() != 0) {
+            late.put(from, greeting.storageId());
+        }
+    }
+
+    private boolean lacksId(PeerId name) {
+        return peers.isMember(name) && peers.counted(name) == NONE;
+    }
+
+    public boolean isIdle() {
+        return isIdle;
+    }
+
+    /**
+     * Asks the engine for the entry, until the members contain it.
+     *
+     * @param mayChange whether the members may change now
+     */
+    public void start(Engine<?> engine, Progress progress, boolean mayChange) {
+        Membership members = progress.membership();
+        boolean isLeader = progress.role() == Role.LEADER;
+        late.keySet()
+                .removeIf(name -> !isLeader
+                        || !lacksId(name)
+                        || versions.refusal(version.get(), Set.of(name)).isPresent());
+        Optional<Membership> named = isLeader && members.change().isEmpty() ? named(members) : Optional.empty();
+        named.filter(unused -> mayChange).ifPresent(engine::changeMembership);
+        isIdle = named.isEmpty();
+    }
+
+    private Optional<Membership> named(Membership members) {
+        if (adoption.isOpen()) {
+            return adoption.common().map(record -> StorageIds.added(members, record::idOf));
+        }
+        return late.isEmpty()
+                ? Optional.empty()
+                : Optional.of(StorageIds.added(members, name -> late.getOrDefault(name, peers.counted(name))));
+    }
+}
