@@ -74,6 +74,14 @@ public interface Engine<M> {
     default void resign() {}
 
     /**
+     * Stops leading at once, without a write, because this leader cannot commit and other voters can. Ignored if this
+     * replica does not lead. By default, always ignored.
+     *
+     * @param abstainNanos how much later than usual this replica starts an election, unless another one has begun
+     */
+    default void stepDown(long abstainNanos) {}
+
+    /**
      * Changes the members of the group. Ignored if this replica does not lead, if it is handing over, or if {@link
      * MembershipChange#refusal} returns a reason. As soon as the change has begun, {@link Progress#membership()}
      * contains it. The engine then completes it without further calls, even if the leader changes.

@@ -178,6 +178,11 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
+    public void stepDown(long abstainNanos) {
+        proposer.stepDown(abstainNanos);
+    }
+
+    @Override
     public void forgotten(PeerId peer) {
         learner.forgotten(peer);
         proposer.forgotten();

@@ -78,6 +78,13 @@ final class Proposer {
         }
     }
 
+    /** Stops leading. The next election timeout ends this much later. */
+    void stepDown(long abstainNanos) {
+        if (phase instanceof Leading) {
+            become(Following.withTimeout(node, abstainNanos + node.delays().timeoutNanos()));
+        }
+    }
+
     /**
      * Starts phase 1 for the leader. A late request is ignored: since then, the leader has resumed and proposed more.
      */

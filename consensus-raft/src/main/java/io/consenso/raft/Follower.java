@@ -45,6 +45,13 @@ final class Follower extends RaftRole {
         return follower;
     }
 
+    /** Creates the role of a leader that makes way. Its election timeout ends this much later, once. */
+    static Follower abstaining(Node node, long nanos) {
+        Follower follower = new Follower(node);
+        follower.deadline += nanos;
+        return follower;
+    }
+
     @Override
     Role role() {
         if (node().memberships().isSelfWitness()) {

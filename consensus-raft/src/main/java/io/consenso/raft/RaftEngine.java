@@ -237,6 +237,13 @@ final class RaftEngine implements Engine<Message> {
     }
 
     @Override
+    public void stepDown(long abstainNanos) {
+        if (role instanceof Leader) {
+            become(Follower.abstaining(node, abstainNanos));
+        }
+    }
+
+    @Override
     public void changeMembership(Membership requested) {
         if (role instanceof Leader leader) {
             leader.changeMembership(requested);

@@ -88,6 +88,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     }
 
     @Override
+    public void stepDown(long abstainNanos) {
+        inner().stepDown(abstainNanos);
+    }
+
+    @Override
     public void changeMembership(Membership requested) {
         inner().changeMembership(requested);
     }

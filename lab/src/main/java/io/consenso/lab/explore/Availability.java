@@ -9,10 +9,6 @@ import java.util.Set;
 
 /** Decides whether the README promises that the group serves. */
 final class Availability {
-    /** The messages that carry entries to a voter, and those that answer them. */
-    private static final Set<String> OF_ENTRIES =
-            Set.of("Append", "AppendAccepted", "AppendRejected", "Accept", "Accepted");
-
     private final Group group;
     private final Case explored;
 
@@ -28,30 +24,7 @@ final class Availability {
     boolean isPromised(List<Condition> holding) {
         Nodes running = explored.subject().script().nodes().without(Injector.hit(holding, Condition.Kind.DOWN));
         Nodes writing = running.without(Injector.hit(holding, Condition.Kind.HANG));
-        return writing.subsets().stream().anyMatch(nodes -> isConnected(nodes, holding) && decides(nodes))
-                && group.leader()
-                        .filter(leader -> writing.contains(leader) && staysInVain(leader, running, writing, holding))
-                        .isEmpty();
-    }
-
-    /** A leader stays while a quorum answers its heartbeats, even if no quorum stores its entries (docs/limits.md). */
-    private boolean staysInVain(PeerId leader, Nodes running, Nodes writing, List<Condition> holding) {
-        List<Condition> ofHeartbeats = holding.stream()
-                .filter(condition ->
-                        condition.message().isEmpty() || condition.message().startsWith("Heartbeat"))
-                .toList();
-        List<Condition> ofEntries = holding.stream()
-                .filter(condition -> condition.message().isEmpty() || OF_ENTRIES.contains(condition.message()))
-                .toList();
-        Nodes storing = reachedBy(leader, writing, ofEntries);
-        // An acknowledgement of an entry counts as an answer, too.
-        return decides(storing.with(reachedBy(leader, running, ofHeartbeats))) && !decides(storing);
-    }
-
-    private static Nodes reachedBy(PeerId leader, Nodes nodes, List<Condition> holding) {
-        return nodes.each().stream()
-                .filter(node -> isConnected(node.with(Nodes.of(leader)), holding))
-                .reduce(Nodes.NONE, Nodes::with);
+        return writing.subsets().stream().anyMatch(nodes -> isConnected(nodes, holding) && decides(nodes));
     }
 
     private boolean decides(Nodes nodes) {

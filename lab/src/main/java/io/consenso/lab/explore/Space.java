@@ -23,6 +23,7 @@ final class Space {
             "partitions",
             "leader-cut",
             "leader-mute",
+            "leader-stall",
             "outage");
 
     /** After the script, phases end at acknowledged commands. */
@@ -30,6 +31,11 @@ final class Space {
 
     /** How many phases in a row get a partition of their own. */
     private static final int ROUNDS = 3;
+
+    /** The messages that carry entries to a voter, and those that acknowledge them. */
+    private static final Set<String> ENTRIES = Set.of("Append", "Accept");
+
+    private static final Set<String> ACKNOWLEDGEMENTS = Set.of("AppendAccepted", "Accepted");
 
     private static final long BUSY_AND_DISTANT = 3;
 
@@ -94,6 +100,12 @@ final class Space {
             case "partitions" -> rounds(name, partitions);
             case "leader-cut" -> rounds(name, leaderLinks(Condition.Kind.CUT));
             case "leader-mute" -> rounds(name, leaderLinks(Condition.Kind.MUTE));
+            case "leader-stall" ->
+                Family.union(
+                        name,
+                        IntStream.range(0, symmetry.isUnique(Nodes.of(1)) ? phases : 0)
+                                .mapToObj(this::leaderStall)
+                                .toList());
             case "outage" ->
                 Family.union(
                         name, IntStream.range(1, phases).mapToObj(this::outage).toList());
@@ -144,6 +156,32 @@ final class Space {
             parts.add(part);
         }
         return Family.union(name, parts);
+    }
+
+    /** From this phase on, each replica works, or has one reason not to store entries for the first leader. */
+    private Family leaderStall(int phase) {
+        Nodes leader = Nodes.of(1);
+        Family family = Family.of("", List.of(List.of()));
+        for (Nodes node : nodes.each()) {
+            List<Condition> reasons = new ArrayList<>(List.of(Condition.of(Condition.Kind.HANG, node)));
+            if (!node.equals(leader)) {
+                reasons.add(Condition.cut(leader, node));
+                reasons.addAll(losses(ENTRIES, leader, node));
+                reasons.addAll(losses(ACKNOWLEDGEMENTS, node, leader));
+            }
+            List<List<Fault>> choices = new ArrayList<>(List.of(List.of()));
+            reasons.forEach(reason -> choices.add(List.of(Fault.of(reason, phase, Fault.END))));
+            family = family.times(Family.of("", choices));
+        }
+        return family;
+    }
+
+    /** Returns the losses of those of the messages that the engine sends between these nodes. */
+    private List<Condition> losses(Set<String> messages, Nodes from, Nodes to) {
+        return messages.stream()
+                .map(message -> Condition.of(Condition.Kind.LOSE, from, to, message))
+                .filter(all::contains)
+                .toList();
     }
 
     /**

@@ -59,6 +59,15 @@ class ExplorerMutantTest {
                     "recovery|availability"),
             new Planted(
                     new Mutant(
+                            "stalled-leader-stays",
+                            "A leader that cannot commit steps down if the others can.",
+                            "io/consenso/runtime/CommitWatch.java",
+                            "engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);",
+                            ""),
+                    "sleep raft leader-stall",
+                    "availability"),
+            new Planted(
+                    new Mutant(
                             "autopilot-founds-a-second-group",
                             "Without mayFound, the loss of all disks leads to no new group.",
                             "io/consenso/autopilot/Autopilot.java",

@@ -6,7 +6,7 @@ import static io.consenso.lab.mutation.RuntimeMutants.mutant;
 
 import java.util.List;
 
-/** Bugs that break the rules of stop notices, of sleep, and of a leader whose disk lags. */
+/** Bugs that break the rules of stop notices, of sleep, and of a leader whose disk lags or that cannot commit. */
 final class TimerMutants {
     private TimerMutants() {}
 
@@ -54,6 +54,41 @@ final class TimerMutants {
                         "if (lagNanos > 2 * commitNanos) { engine.blockedByDisk(lagNanos - 2 * commitNanos);",
                         "if (lagNanos > 0) { engine.blockedByDisk(lagNanos);",
                         "ReplicaDiskTest#noLeaderMakesWayBecauseSlowDisksAreOutOfStep"),
+                mutant(
+                        "stalled-leader-wins-again",
+                        "A leader that has made way lets the others campaign first.",
+                        "CommitWatch",
+                        "engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);",
+                        "engine.stepDown(0);",
+                        "StalledLeaderTest#doesNotWinAgainWithItsLongerLog"),
+                mutant(
+                        "successor-without-quorum",
+                        "A leader that cannot commit stays if the others are no quorum.",
+                        "SuccessorSearch",
+                        " && hasQuorum()",
+                        "",
+                        "StalledLeaderTest#staysIfTheOthersDoNotReachEachOther"),
+                mutant(
+                        "idle-disk-trusted",
+                        "A voter supports a successor only after a write.",
+                        "SuccessorSearch",
+                        "log.stored().writeAgain();",
+                        "",
+                        "StalledLeaderTest#staysIfTheOthersNeedAnIdleDiskThatHangs"),
+                mutant(
+                        "successor-with-an-older-log",
+                        "A supporter with a newer log does not count.",
+                        "SuccessorSearch",
+                        " && !isNewer(message)",
+                        "",
+                        "StalledLeaderTest#staysIfOnlyTheWitnessHasACommittedCommand"),
+                mutant(
+                        "fetching-voter-supports",
+                        "A voter that fetches a snapshot supports no successor.",
+                        "SuccessorSearch",
+                        "|| hasFetched",
+                        "",
+                        "StalledLeaderTest#staysWhileItsMajorityFetchesASnapshot"),
                 mutant(
                         "pause-counted-as-lag",
                         "A pause of the process does not count as a hanging disk.",

@@ -304,6 +304,11 @@ public final class StoredState {
         return toStored(batch);
     }
 
+    /** Makes the next poll write the hard state, although it has not changed. */
+    public void writeAgain() {
+        changed = true;
+    }
+
     public WriteCounts counts() {
         return counts;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -21,6 +22,9 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.Succession;
+import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +53,8 @@ public final class Operations {
     private final LeadershipTransfer transfer;
     private final CatchUp catchUp;
     private final Redundancy redundancy;
+    private final SuccessorSearch search;
+    private final CommitWatch commits;
 
     Operations(
             LoopParts<?> parts,
@@ -78,6 +84,8 @@ public final class Operations {
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, kind);
         redundancy = new Redundancy(parts, pacing, shortPath, space);
+        search = new SuccessorSearch(parts, current, space);
+        commits = new CommitWatch(parts, pacing, search);
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
@@ -193,6 +201,8 @@ public final class Operations {
         redundancy.heard(peer, envelope);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
             space.heard(peer, envelope.disks().space());
+        } else if (envelope.kind() == Envelope.Kind.SNAPSHOT_CHUNK) {
+            search.onChunk();
         }
     }
 
@@ -202,6 +212,21 @@ public final class Operations {
         if (changes.isIdle()) {
             wishes.onGreeting(greeting, current.progress());
         }
+    }
+
+    void onSuccession(PeerId from, Bytes content) throws MalformedFrameException {
+        Succession message = Headers.parse(content, Succession.parser()).header();
+        if (current.progress().role() != Role.LEADER) {
+            search.receive(from, message);
+        } else if (message.getStep() == Succession.Step.OFFER) {
+            commits.onOffer(message, current.get(), current.progress());
+        }
+    }
+
+    /** Looks for another leader if this one cannot commit. Call it after every poll, also on the {@link ShortPath}. */
+    void watchCommits(Progress progress, boolean isSteady, long nowNanos) {
+        commits.follow(progress, !isSteady && !space.allowsCommands(), nowNanos);
+        search.follow();
     }
 
     void disconnected(PeerId peer) {

@@ -254,6 +254,7 @@ public final class ReplicaLoop<M> {
             memory.applied(apply.appliedIndex());
         }
         memory.settle();
+        operations.watchCommits(progress, !isFull, now);
         wakeAt = Math.min(wakeAt, lag.follow(progress, tail.lastIndex(), now));
         if (isFull) {
             wakeAt = Math.min(wakeAt, operations.settle(now));

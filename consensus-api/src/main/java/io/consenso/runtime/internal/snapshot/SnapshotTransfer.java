@@ -125,6 +125,11 @@ public final class SnapshotTransfer {
         wanted = Optional.empty();
     }
 
+    /** Returns whether a fetched snapshot waits for the state machine or is being restored. Any thread. */
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
     /** Reports that the last fetched snapshot cannot be restored, so that it is fetched again. Loop lane. */
     public void lost() {
         lane.execute(() -> finished = Optional.empty());

@@ -92,7 +92,9 @@ public record Envelope(
         /** The receiver is not a member any more. This is the reply to its WAKE. */
         REMOVED(13),
         /** The recent digests of the sender. */
-        DIGESTS(14);
+        DIGESTS(14),
+        /** A step of the search for a successor of a leader that cannot commit. */
+        SUCCESSION(15);
 
         private final byte code;
 

@@ -1,0 +1,88 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Role;
+import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.proto.Succession;
+
+/**
+ * Lets a leader that cannot commit step down, if other voters can do better. The engines step down only when heartbeats
+ * are not answered.
+ *
+ * <p>The leader cannot tell a voter that is down from one that only the others reach, nor a lost entry from a slow one.
+ * So it starts a round of the {@link SuccessorSearch} every election timeout, and steps down for an offer in the current
+ * round. Without an offer it stays, and serves queries. All times are those of the engine, whose heartbeats run the loop.
+ * Loop lane only.
+ */
+final class CommitWatch {
+    private static final long NONE = Long.MAX_VALUE;
+    private static final int WAIT_TIMEOUTS = 2;
+    private static final int DOUBLINGS_MAX = 5;
+
+    /** In Raft, the former leader has the longest log and would often win again. */
+    private static final int ABSTAIN_TIMEOUTS = 3;
+
+    private final SuccessorSearch search;
+    private final Pacing pacing;
+    private final LogTail tail;
+    private final long timeoutNanos;
+
+    private long commitIndex;
+    private long nextRoundAt = NONE;
+    private long round;
+    private boolean isSearching;
+    private long awaitedIndex;
+
+    /** How often this replica has stepped down since the last commit. The fault may hit every leader. */
+    private int stepDowns;
+
+    CommitWatch(LoopParts<?> parts, Pacing pacing, SuccessorSearch search) {
+        this.search = search;
+        this.pacing = pacing;
+        tail = parts.log().tail();
+        timeoutNanos = parts.timeoutNanos();
+    }
+
+    /**
+     * Follows the engine after a poll.
+     *
+     * @param lacksSpace whether full disks keep this replica from appending commands
+     */
+    void follow(Progress progress, boolean lacksSpace, long nowNanos) {
+        if (progress.commitIndex() != commitIndex) {
+            commitIndex = progress.commitIndex();
+            stepDowns = 0;
+            reset();
+        }
+        if (progress.role() != Role.LEADER || (tail.lastIndex() <= commitIndex && !lacksSpace)) {
+            reset();
+            return;
+        }
+        long time = pacing.time(nowNanos);
+        if (nextRoundAt == NONE) {
+            nextRoundAt = time + (WAIT_TIMEOUTS * timeoutNanos << Math.min(stepDowns, DOUBLINGS_MAX));
+            awaitedIndex = tail.lastIndex();
+        } else if (time >= nextRoundAt) {
+            nextRoundAt = time + timeoutNanos;
+            isSearching = true;
+            search.start(progress, ++round, awaitedIndex);
+        }
+    }
+
+    private void reset() {
+        nextRoundAt = NONE;
+        isSearching = false;
+    }
+
+    /** Steps down, unless the offer is late: then the disks or links of the others are slow, too. */
+    void onOffer(Succession offer, Engine<?> engine, Progress progress) {
+        if (isSearching && offer.getEpoch() == progress.epoch() && offer.getRound() == round) {
+            stepDowns++;
+            reset();
+            engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);
+        }
+    }
+}

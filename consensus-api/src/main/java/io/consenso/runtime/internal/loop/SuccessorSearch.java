@@ -1,0 +1,209 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.proto.Succession;
+import io.consenso.runtime.proto.Succession.Step;
+import io.consenso.spi.Frame;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds out whether the voters could elect a leader and commit without the current one, which cannot commit; see {@link
+ * CommitWatch}. It changes no epoch and no vote. Loop lane only.
+ *
+ * <p>In a round, the leader asks all voters for support, and each voter that learns of the round asks all others. A
+ * voter supports those that ask if it has space, does not catch up, and completes a write in this round. A voter with
+ * data offers to lead when it has a quorum of supporters whose logs are not newer than its own. The other voters pass
+ * the offer on, because the leader may not reach its sender.
+ */
+final class SuccessorSearch {
+    /** A voter catches up until this number of rounds has brought it nothing of what the leader waits for. */
+    private static final int STILL_ROUNDS = 2;
+
+    private final LoopParts<?> parts;
+    private final PeerId self;
+    private final ReplicaLog log;
+    private final CurrentEngine<?> current;
+    private final DiskSpace space;
+
+    /** The request of the newest round. */
+    private Succession round = Succession.getDefaultInstance();
+
+    private final Set<PeerId> asking = new LinkedHashSet<>();
+    private final Set<PeerId> supporters = new LinkedHashSet<>();
+    private boolean isWriting;
+    private boolean isOffered;
+
+    // What this replica had when a round began, and the first round that began with as much.
+    private long commitIndex;
+    private long receivedIndex;
+    private long stillSinceRound;
+    private boolean hasFetched;
+
+    SuccessorSearch(LoopParts<?> parts, CurrentEngine<?> current, DiskSpace space) {
+        this.parts = parts;
+        this.current = current;
+        this.space = space;
+        self = parts.context().self();
+        log = parts.log();
+    }
+
+    /** Starts a round of this leader, which waits for the commit of the entries up to the index. */
+    void start(Progress progress, long number, long awaitedIndex) {
+        Succession request = Succession.newBuilder()
+                .setStep(Step.REQUEST)
+                .setLeader(self.value())
+                .setEpoch(progress.epoch())
+                .setRound(number)
+                .setAwaitedIndex(awaitedIndex)
+                .build();
+        otherVoters().forEach(voter -> send(voter, request));
+    }
+
+    /** Records that a part of a snapshot has arrived. */
+    void onChunk() {
+        hasFetched |= current.progress().fetch().isPresent();
+    }
+
+    /** Handles a frame of the search of another leader. */
+    void receive(PeerId from, Succession message) {
+        int order = message.getEpoch() == round.getEpoch()
+                ? Long.compare(message.getRound(), round.getRound())
+                : Long.compare(message.getEpoch(), round.getEpoch());
+        if (order > 0 && message.getStep() == Step.REQUEST) {
+            join(message);
+        } else if (order != 0) {
+            return;
+        }
+        if (message.getStep() == Step.REQUEST && !isLeader(from)) {
+            asking.add(from);
+            answer();
+        } else if (message.getStep() == Step.SUPPORT && !isNewer(message)) {
+            supporters.add(from);
+            offer();
+        } else if (message.getStep() == Step.OFFER && !isOffered) {
+            isOffered = true;
+            leader().ifPresent(leader -> send(leader, message));
+        }
+    }
+
+    private void join(Succession request) {
+        boolean isStill = isStill(request);
+        round = request;
+        asking.clear();
+        supporters.clear();
+        isOffered = false;
+        // A disk that has nothing to write may hang, too.
+        isWriting = isStill && log.isWritten() && !space.isLow(self) && !current.isRepairing();
+        if (isWriting) {
+            log.stored().writeAgain();
+        }
+        otherVoters().stream().filter(voter -> !isLeader(voter)).forEach(voter -> send(voter, request));
+    }
+
+    /** Returns whether this replica has stopped to catch up. Entries after the awaited ones do not count. */
+    private boolean isStill(Succession request) {
+        long received = Math.min(log.tail().lastIndex(), request.getAwaitedIndex());
+        if (request.getEpoch() != round.getEpoch()
+                || request.getAwaitedIndex() != round.getAwaitedIndex()
+                || received != receivedIndex
+                || current.progress().commitIndex() != commitIndex
+                || hasFetched
+                || parts.snapshots().transfer().isRestoring()) {
+            stillSinceRound = request.getRound();
+        }
+        receivedIndex = received;
+        commitIndex = current.progress().commitIndex();
+        hasFetched = false;
+        return request.getRound() - stillSinceRound >= STILL_ROUNDS;
+    }
+
+    /** Notices the end of the write of this round. Call it after a poll, which has started that write. */
+    void follow() {
+        if (isWriting && log.isWritten()) {
+            isWriting = false;
+            supporters.add(self);
+            answer();
+            offer();
+        }
+    }
+
+    private void answer() {
+        if (supporters.contains(self)) {
+            Succession support = round.toBuilder()
+                    .setStep(Step.SUPPORT)
+                    .setLastEpoch(lastEpoch())
+                    .setLastIndex(log.tail().lastIndex())
+                    .build();
+            asking.forEach(peer -> send(peer, support));
+            asking.clear();
+        }
+    }
+
+    private void offer() {
+        Role role = current.progress().role();
+        boolean mayLead = role == Role.FOLLOWER || role == Role.CANDIDATE;
+        if (!isOffered && mayLead && supporters.contains(self) && hasQuorum()) {
+            isOffered = true;
+            Succession offer = round.toBuilder().setStep(Step.OFFER).build();
+            otherVoters().forEach(voter -> send(voter, offer));
+        }
+    }
+
+    private boolean hasQuorum() {
+        Membership members = current.progress().membership();
+        EngineFactory<?> protocol = parts.setup().engine();
+        return support(members.voters()) >= Math.max(protocol.electionQuorum(members), protocol.writeQuorum(members))
+                && nextVoters(members).stream().allMatch(voters -> 2 * support(voters) > voters.size());
+    }
+
+    private long support(Set<PeerId> voters) {
+        return voters.stream().filter(supporters::contains).count();
+    }
+
+    private static Optional<Set<PeerId>> nextVoters(Membership members) {
+        return members.change().filter(Membership.Change::isDecided).map(Membership.Change::voters);
+    }
+
+    /** Returns whether the supporter has entries without which this replica may be unable to win. */
+    private boolean isNewer(Succession support) {
+        return support.getLastEpoch() == lastEpoch()
+                ? support.getLastIndex() > log.tail().lastIndex()
+                : support.getLastEpoch() > lastEpoch();
+    }
+
+    private long lastEpoch() {
+        return log.tail().epochAt(log.tail().lastIndex()).orElse(0);
+    }
+
+    private boolean isLeader(PeerId peer) {
+        return peer.value().equals(round.getLeader());
+    }
+
+    private Optional<PeerId> leader() {
+        return current.progress().leader().filter(this::isLeader);
+    }
+
+    private Set<PeerId> otherVoters() {
+        Membership members = current.progress().membership();
+        Set<PeerId> voters = new TreeSet<>(members.voters());
+        nextVoters(members).ifPresent(voters::addAll);
+        voters.remove(self);
+        return voters;
+    }
+
+    private void send(PeerId to, Succession message) {
+        parts.frames().send(to, Envelope.Kind.SUCCESSION, Frame.of(Headers.encode(message)));
+    }
+}
