@@ -79,7 +79,7 @@ public interface Engine<M> {
      *
      * @param abstainNanos how much later than usual this replica starts an election, unless another one has begun
      */
-    default void stepDown(long abstainNanos) {}
+    default void stepDownAndAbstain(long abstainNanos) {}
 
     /**
      * Changes the members of the group. Ignored if this replica does not lead, if it is handing over, or if {@link

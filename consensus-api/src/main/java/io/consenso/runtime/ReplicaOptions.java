@@ -373,7 +373,8 @@ public final class ReplicaOptions {
 
         /**
          * Sets which replicas should lead, the best one first. Every 10 s, a leader tries to hand over to one that is
-         * preferred to itself. Replicas that are not in the list come last. Set the same on all members. Default: none.
+         * preferred to itself. One that has stepped down because it could not commit is left out for 5 minutes.
+         * Replicas that are not in the list come last. Set the same on all members. Default: none.
          */
         public Builder preferredLeaders(List<PeerId> order) {
             preferredLeaders = List.copyOf(order);

@@ -178,8 +178,8 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
-    public void stepDown(long abstainNanos) {
-        proposer.stepDown(abstainNanos);
+    public void stepDownAndAbstain(long abstainNanos) {
+        proposer.stepDownAndAbstain(abstainNanos);
     }
 
     @Override

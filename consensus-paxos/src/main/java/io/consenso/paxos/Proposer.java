@@ -79,7 +79,7 @@ final class Proposer {
     }
 
     /** Stops leading. The next election timeout ends this much later. */
-    void stepDown(long abstainNanos) {
+    void stepDownAndAbstain(long abstainNanos) {
         if (phase instanceof Leading) {
             become(Following.withTimeout(node, abstainNanos + node.delays().timeoutNanos()));
         }

@@ -237,7 +237,7 @@ final class RaftEngine implements Engine<Message> {
     }
 
     @Override
-    public void stepDown(long abstainNanos) {
+    public void stepDownAndAbstain(long abstainNanos) {
         if (role instanceof Leader) {
             become(Follower.abstaining(node, abstainNanos));
         }

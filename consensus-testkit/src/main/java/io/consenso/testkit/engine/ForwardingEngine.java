@@ -88,8 +88,8 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     }
 
     @Override
-    public void stepDown(long abstainNanos) {
-        inner().stepDown(abstainNanos);
+    public void stepDownAndAbstain(long abstainNanos) {
+        inner().stepDownAndAbstain(abstainNanos);
     }
 
     @Override

@@ -62,7 +62,7 @@ class ExplorerMutantTest {
                             "stalled-leader-stays",
                             "A leader that cannot commit steps down if the others can.",
                             "io/consenso/runtime/CommitWatch.java",
-                            "engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);",
+                            "engine.stepDownAndAbstain(ABSTAIN_TIMEOUTS * timeoutNanos);",
                             ""),
                     "sleep raft leader-stall",
                     "availability"),

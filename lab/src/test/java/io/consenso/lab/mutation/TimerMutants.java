@@ -58,8 +58,8 @@ final class TimerMutants {
                         "stalled-leader-wins-again",
                         "A leader that has made way lets the others campaign first.",
                         "CommitWatch",
-                        "engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);",
-                        "engine.stepDown(0);",
+                        "engine.stepDownAndAbstain(ABSTAIN_TIMEOUTS * timeoutNanos);",
+                        "engine.stepDownAndAbstain(0);",
                         "StalledLeaderTest#doesNotWinAgainWithItsLongerLog"),
                 mutant(
                         "successor-without-quorum",
@@ -89,6 +89,20 @@ final class TimerMutants {
                         "|| hasFetched",
                         "",
                         "StalledLeaderTest#staysWhileItsMajorityFetchesASnapshot"),
+                mutant(
+                        "voter-without-memory-supports",
+                        "A voter that drops entries for lack of memory supports no successor.",
+                        "SuccessorSearch",
+                        "|| refused != refusals",
+                        "",
+                        "StalledLeaderTest#staysWhileTheOthersHaveNoMemoryForEntries"),
+                mutant(
+                        "stalled-leader-preferred-at-once",
+                        "A preferred leader that could not commit waits for its next turn.",
+                        "SuccessorSearch",
+                        "otherVoters().stream().filter(this::isLeader).forEach(transfer::couldNotCommit);",
+                        "",
+                        "StalledLeaderTest#aPreferredLeaderThatHasSteppedDownWaitsForItsNextTurn"),
                 mutant(
                         "pause-counted-as-lag",
                         "A pause of the process does not count as a hanging disk.",

@@ -8,13 +8,18 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
+import io.consenso.spi.MemoryBudget;
+import io.consenso.spi.MemoryBudget.Account;
+import io.consenso.spi.MemoryBudget.Use;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trace.FrameLabels;
 import io.consenso.testkit.trace.TracedEngine;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
@@ -183,6 +188,67 @@ class StalledLeaderTest extends ReplicaTest {
         assertThat(texts(behind.get(0))).hasSizeLessThan(100);
         runUntil(() -> texts(behind.get(0)).contains("b"));
         assertThat(cluster.status(leader).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void staysWhileTheOthersHaveNoMemoryForEntries() {
+        assertStaysWhileUsedUp(Use.UNSYNCED);
+    }
+
+    @Test
+    void staysWhileTheOthersHaveNoMemoryForLongFrames() {
+        assertStaysWhileUsedUp(Use.INBOX);
+    }
+
+    private void assertStaysWhileUsedUp(Use share) {
+        PeerId leader = started(3, 1);
+        List<Account> otherGroups = new ArrayList<>();
+        for (PeerId peer : others(leader)) {
+            MemoryBudget budget = replica(peer).node().budget();
+            Account account = budget.open(share);
+            account.acquire(budget.bytesMax(share));
+            otherGroups.add(account);
+        }
+        var unused = send(leader, "x".repeat(100_000));
+        assertStays(leader);
+        assertThat(texts(leader)).containsExactly("a");
+        otherGroups.forEach(Account::close);
+        propose(leader, "d");
+        assertThat(cluster.leader()).contains(leader);
+    }
+
+    @Test
+    void staysIfItIsTheOnlyVoter() {
+        PeerId leader = started(1, 1);
+        node(leader).disk().stall(FOR_EVER);
+        assertStays(leader);
+    }
+
+    @Test
+    void staysIfItIsOneOfTwoVoters() {
+        PeerId leader = started(2, 1);
+        lose(ENTRIES, (from, to) -> from.equals(leader));
+        assertStays(leader);
+    }
+
+    /** As a follower it works, so nothing shows whether it could commit again. */
+    @Test
+    void aPreferredLeaderThatHasSteppedDownWaitsForItsNextTurn() {
+        PeerId preferred = PeerId.of("n1");
+        options.preferredLeaders(List.of(preferred));
+        start(3, 1);
+        runUntil(() -> cluster.leader().equals(Optional.of(preferred)));
+        served(preferred);
+        lose(ENTRIES, (from, to) -> from.equals(preferred));
+        PeerId client = others(preferred).get(0);
+        assertReplaced(preferred, client);
+        long epoch = cluster.status(client).epoch();
+        run(260_000);
+        assertThat(cluster.status(client).epoch()).isEqualTo(epoch);
+
+        simulation.network().unfilter();
+        run(40_000);
+        assertThat(cluster.leader()).contains(preferred);
     }
 
     @Test

@@ -28,6 +28,7 @@ public final class LogMemory {
 
     private boolean isWaiting;
     private boolean isProbed;
+    private long refusals;
 
     /** @param wake runs the loop on another thread */
     public LogMemory(MemoryBudget budget, LogTail tail, Runnable wake) {
@@ -48,11 +49,17 @@ public final class LogMemory {
         long bytes =
                 size + Entry.sizeOf(requested) + (long) (entries.size() + requested.size()) * LogTail.ENTRY_COST_BYTES;
         if ((size > 0 && tail.isFullWith(receivedBytes)) || !unsynced.tryAcquire(bytes)) {
+            refusals++;
             return false;
         }
         claimed += bytes;
         receivedBytes += size;
         return true;
+    }
+
+    /** Returns how often {@link #tryReserve} has failed. */
+    public long refusals() {
+        return refusals;
     }
 
     /** Reserves memory for new entries. If there is none, returns false, and wakes the loop when there is. */

@@ -7,6 +7,8 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.proto.Succession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a leader that cannot commit step down, if other voters can do better. The engines step down only when heartbeats
@@ -18,6 +20,7 @@ import io.consenso.runtime.proto.Succession;
  * Loop lane only.
  */
 final class CommitWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitWatch.class);
     private static final long NONE = Long.MAX_VALUE;
     private static final int WAIT_TIMEOUTS = 2;
     private static final int DOUBLINGS_MAX = 5;
@@ -25,6 +28,7 @@ final class CommitWatch {
     /** In Raft, the former leader has the longest log and would often win again. */
     private static final int ABSTAIN_TIMEOUTS = 3;
 
+    private final String name;
     private final SuccessorSearch search;
     private final Pacing pacing;
     private final LogTail tail;
@@ -42,6 +46,7 @@ final class CommitWatch {
     CommitWatch(LoopParts<?> parts, Pacing pacing, SuccessorSearch search) {
         this.search = search;
         this.pacing = pacing;
+        name = parts.context().name();
         tail = parts.log().tail();
         timeoutNanos = parts.timeoutNanos();
     }
@@ -80,9 +85,13 @@ final class CommitWatch {
     /** Steps down, unless the offer is late: then the disks or links of the others are slow, too. */
     void onOffer(Succession offer, Engine<?> engine, Progress progress) {
         if (isSearching && offer.getEpoch() == progress.epoch() && offer.getRound() == round) {
+            LOG.warn(
+                    "{}: stops leading, because it cannot commit and other voters can; check the disks of the voters"
+                            + " and the network to them",
+                    name);
             stepDowns++;
             reset();
-            engine.stepDown(ABSTAIN_TIMEOUTS * timeoutNanos);
+            engine.stepDownAndAbstain(ABSTAIN_TIMEOUTS * timeoutNanos);
         }
     }
 }

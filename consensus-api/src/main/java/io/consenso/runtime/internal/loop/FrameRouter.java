@@ -258,7 +258,11 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
                     digests.onReport(from, content);
                 }
             }
-            case SUCCESSION -> operations.onSuccession(from, content);
+            case SUCCESSION -> {
+                if (peers.counts(from, envelope.storageId())) {
+                    operations.onSuccession(from, content);
+                }
+            }
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }

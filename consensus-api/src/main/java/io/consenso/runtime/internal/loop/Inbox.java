@@ -10,6 +10,7 @@ import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class Inbox {
     private final Account large;
     private final Account chunks;
     private final Account served;
+    private final AtomicLong refusals = new AtomicLong();
     private int chunkRequests;
     private volatile boolean isClosed;
 
@@ -134,10 +136,16 @@ final class Inbox {
             account = small;
             small.acquire(cost(frame));
         } else if (!large.tryAcquire(cost(frame))) {
+            refusals.incrementAndGet();
             return false;
         }
         push(new Received(from, frame, account));
         return true;
+    }
+
+    /** Returns how many frames have found no room. */
+    long refusals() {
+        return refusals.get();
     }
 
     private static long cost(Bytes frame) {

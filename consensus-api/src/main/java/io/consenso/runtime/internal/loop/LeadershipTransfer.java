@@ -10,8 +10,10 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +26,16 @@ final class LeadershipTransfer {
     /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** Only another turn shows whether a leader can commit again, and a failed one stops commands for seconds. */
+    private static final long PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+
     private final ReplicaContext context;
     private final DiskSpace space;
     /** The preferred leaders that have sent a frame since their last turn. */
     private final Set<PeerId> untried = new HashSet<>();
+
+    /** When each preferred leader that could not commit may have its next turn. */
+    private final Map<PeerId, Long> pausedUntil = new HashMap<>();
 
     private final CompletableFuture<Void> resigned = new CompletableFuture<>();
 
@@ -114,6 +122,13 @@ final class LeadershipTransfer {
         }
     }
 
+    /** Records that this leader makes way because it cannot commit. */
+    void couldNotCommit(PeerId leader) {
+        if (context.options().preferredLeaders().contains(leader)) {
+            pausedUntil.put(leader, context.host().nanoTime() + PAUSE_NANOS);
+        }
+    }
+
     /** Returns when {@link #start} must be called again for a preferred leader. */
     long wakeAt() {
         return untried.isEmpty() ? Long.MAX_VALUE : preferenceAt;
@@ -134,6 +149,9 @@ final class LeadershipTransfer {
         int better = preferredCount();
         if (better > 0) {
             PeerId preferred = order.get(preferencesTried++ % better);
+            if (context.host().nanoTime() < pausedUntil.getOrDefault(preferred, Long.MIN_VALUE)) {
+                return;
+            }
             untried.remove(preferred);
             if (!space.isLow(preferred)) {
                 engine.transferLeadership(preferred);

@@ -47,7 +47,8 @@ record LoopWiring<M>(
         CurrentEngine<M> current = new CurrentEngine<>(parts, formation, demand, pacing, readAhead, restored);
         GroupEntries groupEntries = new GroupEntries(parts, ordering, supplier);
         ShortPath shortPath = new ShortPath(parts.log().stored().peers());
-        Operations operations = new Operations(parts, current, demand, formation, groupEntries, pacing, shortPath);
+        Operations operations =
+                new Operations(parts, current, demand, formation, groupEntries, pacing, shortPath, memory);
         return new LoopWiring<>(
                 shortPath, current, ordering, groupEntries, operations, pacing, memory, readAhead, formation, supplier);
     }

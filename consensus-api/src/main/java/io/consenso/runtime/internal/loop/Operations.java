@@ -10,6 +10,7 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.member.Greeting;
@@ -30,8 +31,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks,
- * catching up, and snapshots that others wait for. Loop lane only, unless a method says otherwise.
+ * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks, a leader
+ * that cannot commit, catching up, and snapshots that others wait for. Loop lane only, unless a method says otherwise.
  */
 public final class Operations {
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
@@ -63,7 +64,8 @@ public final class Operations {
             GroupFormation formation,
             GroupEntries groupEntries,
             Pacing pacing,
-            ShortPath shortPath) {
+            ShortPath shortPath,
+            LogMemory memory) {
         this.parts = parts;
         this.current = current;
         this.demand = demand;
@@ -84,7 +86,7 @@ public final class Operations {
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, kind);
         redundancy = new Redundancy(parts, pacing, shortPath, space);
-        search = new SuccessorSearch(parts, current, space);
+        search = new SuccessorSearch(parts, current, space, memory, transfer);
         commits = new CommitWatch(parts, pacing, search);
     }
 

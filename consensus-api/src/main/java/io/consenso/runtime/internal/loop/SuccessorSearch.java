@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -23,9 +24,9 @@ import java.util.TreeSet;
  * CommitWatch}. It changes no epoch and no vote. Loop lane only.
  *
  * <p>In a round, the leader asks all voters for support, and each voter that learns of the round asks all others. A
- * voter supports those that ask if it has space, does not catch up, and completes a write in this round. A voter with
- * data offers to lead when it has a quorum of supporters whose logs are not newer than its own. The other voters pass
- * the offer on, because the leader may not reach its sender.
+ * voter supports those that ask if it has space and memory, does not catch up, and completes a write in this round. A
+ * voter with data offers to lead when it has a quorum of supporters whose logs are not newer than its own. The other
+ * voters pass the offer on, because the leader may not reach its sender.
  */
 final class SuccessorSearch {
     /** A voter catches up until this number of rounds has brought it nothing of what the leader waits for. */
@@ -36,6 +37,8 @@ final class SuccessorSearch {
     private final ReplicaLog log;
     private final CurrentEngine<?> current;
     private final DiskSpace space;
+    private final LogMemory memory;
+    private final LeadershipTransfer transfer;
 
     /** The request of the newest round. */
     private Succession round = Succession.getDefaultInstance();
@@ -48,13 +51,21 @@ final class SuccessorSearch {
     // What this replica had when a round began, and the first round that began with as much.
     private long commitIndex;
     private long receivedIndex;
+    private long refusals;
     private long stillSinceRound;
     private boolean hasFetched;
 
-    SuccessorSearch(LoopParts<?> parts, CurrentEngine<?> current, DiskSpace space) {
+    SuccessorSearch(
+            LoopParts<?> parts,
+            CurrentEngine<?> current,
+            DiskSpace space,
+            LogMemory memory,
+            LeadershipTransfer transfer) {
         this.parts = parts;
         this.current = current;
         this.space = space;
+        this.memory = memory;
+        this.transfer = transfer;
         self = parts.context().self();
         log = parts.log();
     }
@@ -93,7 +104,7 @@ final class SuccessorSearch {
             supporters.add(from);
             offer();
         } else if (message.getStep() == Step.OFFER && !isOffered) {
-            isOffered = true;
+            noteOffer();
             leader().ifPresent(leader -> send(leader, message));
         }
     }
@@ -112,18 +123,24 @@ final class SuccessorSearch {
         otherVoters().stream().filter(voter -> !isLeader(voter)).forEach(voter -> send(voter, request));
     }
 
-    /** Returns whether this replica has stopped to catch up. Entries after the awaited ones do not count. */
+    /**
+     * Returns whether nothing that the leader waits for arrives here. Entries after the awaited ones do not count. Those
+     * that this replica drops for lack of memory do: it would drop the entries of any leader.
+     */
     private boolean isStill(Succession request) {
         long received = Math.min(log.tail().lastIndex(), request.getAwaitedIndex());
+        long refused = memory.refusals() + parts.lane().inbox().refusals();
         if (request.getEpoch() != round.getEpoch()
                 || request.getAwaitedIndex() != round.getAwaitedIndex()
                 || received != receivedIndex
                 || current.progress().commitIndex() != commitIndex
+                || refused != refusals
                 || hasFetched
                 || parts.snapshots().transfer().isRestoring()) {
             stillSinceRound = request.getRound();
         }
         receivedIndex = received;
+        refusals = refused;
         commitIndex = current.progress().commitIndex();
         hasFetched = false;
         return request.getRound() - stillSinceRound >= STILL_ROUNDS;
@@ -155,10 +172,15 @@ final class SuccessorSearch {
         Role role = current.progress().role();
         boolean mayLead = role == Role.FOLLOWER || role == Role.CANDIDATE;
         if (!isOffered && mayLead && supporters.contains(self) && hasQuorum()) {
-            isOffered = true;
+            noteOffer();
             Succession offer = round.toBuilder().setStep(Step.OFFER).build();
             otherVoters().forEach(voter -> send(voter, offer));
         }
+    }
+
+    private void noteOffer() {
+        isOffered = true;
+        otherVoters().stream().filter(this::isLeader).forEach(transfer::couldNotCommit);
     }
 
     private boolean hasQuorum() {
