@@ -54,7 +54,7 @@ public interface Engine<M> {
     }
 
     /**
-     * Reports that a peer has lost its storage and restarts with an empty one. The engine must discard everything that
+     * Reports that the storage of a peer no longer counts, for example because it is lost. The engine must discard everything that
      * the peer has promised or acknowledged. No messages that the peer sent before will arrive.
      */
     void forgotten(PeerId peer);

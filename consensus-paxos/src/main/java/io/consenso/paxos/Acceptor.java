@@ -149,6 +149,10 @@ final class Acceptor {
             // ahead: this replica must catch up first.
             return;
         }
+        if (!node.configurations().isIn()) {
+            // The leader may count this replica already, but the other voters might never do so.
+            return;
+        }
         if (node.records().ballotAt(slot) != entry.epoch()) {
             node.records().put(entry);
         }

@@ -26,6 +26,7 @@ final class Configurations {
     private final PaxosOptions options;
     private final Map<Integer, PeerId> owners = new HashMap<>();
     private int ownNumber;
+    private boolean isIn;
     private boolean mayCampaign;
     private Membership membership;
     private Quorums old;
@@ -79,7 +80,7 @@ final class Configurations {
         }
         membership = changed;
         changed.members().forEach((peer, member) -> owners.put(member.number(), peer));
-        boolean isIn = isMember.test(changed);
+        isIn = isMember.test(changed);
         if (isIn) {
             ownNumber = Objects.requireNonNull(changed.members().get(self)).number();
         }
@@ -121,6 +122,11 @@ final class Configurations {
      */
     boolean mayCampaign() {
         return mayCampaign;
+    }
+
+    /** Returns whether the chosen members name the storage of this replica. */
+    boolean isIn() {
+        return isIn;
     }
 
     /** Returns the last slot in which the old voters decide, or 0 if no new voters have been chosen. */

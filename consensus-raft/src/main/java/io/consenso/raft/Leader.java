@@ -314,6 +314,9 @@ final class Leader extends RaftRole {
     /**
      * Raises the commit index to the highest entry of this term that a majority has stored. This also commits all
      * entries before it. Entries of earlier terms are never committed by counting copies (3.6.2, figure 3.7).
+     *
+     * <p>The newest members count only together with their own entry. A voter that lacks the entry may not know that it is
+     * one, and then could not help to elect a leader with the entries that it has committed.
      */
     private void commit() {
         if (!guard.mayCommit()) {
@@ -321,6 +324,9 @@ final class Leader extends RaftRole {
         }
         long reached =
                 replication.majorityReached(PeerProgress::match, node().log().durableIndex());
+        if (reached < node().membership().index()) {
+            return;
+        }
         if (reached > node().commitIndex() && node().log().termAt(reached) == node().term()) {
             node().commitTo(reached);
             uncommitted.releaseTo(reached);

@@ -258,9 +258,7 @@ final class KvNode implements Closeable {
         @Override
         public void onHalted(Throwable cause) {
             // The replica has logged the details. This line is for a user who started the node by hand.
-            System.err.println("kv: halted: "
-                    + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX)
-                            .replace("replaceLostStorage", "--replace-lost-storage"));
+            System.err.println("kv: halted: " + ForeignText.line(String.valueOf(cause.getMessage()), HALT_LENGTH_MAX));
             // Exit on another thread: closing waits for the thread that calls this listener.
             new Thread(() -> System.exit(1), "halted").start();
         }

@@ -115,7 +115,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace-lost-storage",
-            description = "Start with empty storage because this node's data is lost. Do this for one node at a time.")
+            description = "Ask the leader to replace this node's disk, because its data is lost.")
     private boolean replaceLostStorage;
 
     @Option(

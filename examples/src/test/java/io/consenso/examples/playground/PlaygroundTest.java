@@ -116,7 +116,7 @@ class PlaygroundTest {
                 "ricart-agrawala --seed 7 --processes 4",
                 "synchronous-consensus --crash-after 1@2",
                 "byzantine-signed --traitors 1",
-                "passive --crash 3"
+                "passive --crash 2"
             })
     void theSameSeedTellsAndDrawsTheSame(String command) throws IOException {
         Said first = play(command);
@@ -160,10 +160,10 @@ class PlaygroundTest {
                     byzantine-oral --commander 2 --order retreat    | all 4 correct processes decide retreat
                     byzantine-signed --traitors 1                   | all 2 correct processes decide retreat
                     interactive-consistency --traitors 4            | all 3 correct processes decide v1 v2 v3
-                    active --crash 3                                | 1 of 2 requests answered, each applied once; all running processes hold [r1]
-                    semi-active --crash 3 --requests 1@300,2@301    | 2 of 2 requests answered, each applied once; all running processes hold [r
-                    passive --crash 3 --requests 1@300,2@301        | 2 of 2 requests answered, each applied once; all running processes hold [r
-                    passive --crash 3@330 --restart 3@900 --requests 1@300,2@325,3@1200 | 3 of 3 requests answered, each applied once; all running processes hold [r
+                    active --crash 2                                | 1 of 2 requests answered, each applied once; all running processes hold [r2]
+                    semi-active --crash 2 --requests 1@300,3@301    | 2 of 2 requests answered, each applied once; all running processes hold [r
+                    passive --crash 2 --requests 1@300,3@301        | 2 of 2 requests answered, each applied once; all running processes hold [r
+                    passive --crash 2@330 --restart 2@900 --requests 1@300,3@325,2@1200 | 3 of 3 requests answered, each applied once; all running processes hold [r
                     semi-active --engine paxos --crash 1            | 2 of 2 requests answered, each applied once; all running processes hold [r
                     passive --engine paxos --processes 5            | 2 of 2 requests answered, each applied once; all running processes hold [r
                     failure-detectors --crash 3                     | the running processes suspect p3; 0 suspicions missing
@@ -178,8 +178,8 @@ class PlaygroundTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     active      | p1 executes 2, p2 executes 2, p3 executes 2
-                    semi-active | p1 applies 2, p2 applies 2, p3 applies 2; p3 decides 2
-                    passive     | p1 applies 2, p2 applies 2, p3 applies 2; p3 executes 2
+                    semi-active | p1 applies 2, p2 applies 2, p3 applies 2; p2 decides 2
+                    passive     | p1 applies 2, p2 applies 2, p3 applies 2; p2 executes 2
                     """)
     void eachStyleExecutesCommandsOnTheExpectedReplicas(String style, String deeds) {
         assertThat(play(style).out()).contains("outcome: " + deeds);

@@ -9,6 +9,7 @@ import io.consenso.paxos.PaxosOptions;
 import io.consenso.testkit.simulation.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The pictures of docs/paxos-in-pictures.md. */
@@ -95,9 +96,11 @@ final class PaxosPictures {
             scene.cluster().crash(scene.peer(2));
             scene.pass(Duration.ofMillis(2_500)).cluster().restart(scene.peer(2));
             scene.untilSent("Prepare").begin(Duration.ofMillis(7));
+            scene.expect(scene.cluster().status(scene.peer(1)).epoch() == 0);
             CompletableFuture<Bytes> answer = scene.ask("client", scene.peer(2), 1);
             scene.pass(Duration.ofMillis(10)).expect(scene.sent("Nack") > 0 && scene.sent("Promise") > 1);
             scene.await(answer).expect(scene.sent("Nack") > 1);
+            scene.expect(scene.cluster().leader().equals(Optional.of(scene.peer(1))));
             scene.untilSent("LearnReply").pass(Duration.ofMillis(2));
             return scene.draw("paxos-duel", "Paxos: a duel", HIDDEN);
         });

@@ -35,8 +35,8 @@ class ExplorerMutantTest {
                             "removed-replica-counts-an-empty-disk",
                             "A removed replica checks the storage of each voter.",
                             "io/consenso/runtime/PeerStorages.java",
-                            "(isListed || mayLead)",
-                            "isListed"),
+                            "counted(name) == storageId;",
+                            "(counted(name) == storageId || (!isMember(self) && isMember(name)));"),
                     "replace-leader raft outage",
                     "durability|linearizability"),
             new Planted(

@@ -59,21 +59,7 @@ final class AutopilotMutants {
                                 "Survey",
                                 "meetGroup(from);",
                                 "")
-                        .foundBy(FOUNDING + "disksThatAreLostOneAfterAnotherLeadToNoEmptyGroup"),
-                mutant(
-                                "helper-founds-again",
-                                "A process that has only helped a founder takes no part in a second group.",
-                                "Entering",
-                                "report -> report.refusesFounding().isEmpty()",
-                                "report -> (report.phase() == Phase.FOUNDING || report.refusesFounding().isEmpty())")
-                        .foundBy(FOUNDING + "aProcessThatHasHelpedAFounderHelpsNoSecondGroup"),
-                mutant(
-                                "helps-without-a-founder-that-is-a-member",
-                                "Only a founder that is a member lets an empty process help without permission.",
-                                "Entering",
-                                "founders.isVoter(member) &&",
-                                "")
-                        .foundBy(FOUNDING + "foundersThatHaveLeftHelpNoStrandedOne"));
+                        .foundBy(FOUNDING + "disksThatAreLostOneAfterAnotherLeadToNoEmptyGroup"));
     }
 
     private static List<Mutant> ofBackups() {
@@ -96,7 +82,7 @@ final class AutopilotMutants {
                         "backup-joins-a-group",
                         "A storage with a backup accepts no invitation.",
                         "GroupFormation",
-                        "!stored.isRestored() &&",
+                        "stored.isRestored() ||",
                         "",
                         FOUNDING + "aBackupNeitherJoinsNorFoundsWithOthers"),
                 RuntimeMutants.mutant(
@@ -130,7 +116,7 @@ final class AutopilotMutants {
                         "StartChecks",
                         "requireUnbound();",
                         "",
-                        FOUNDING + "aFounderWithFixedVotersCannotSwitchBeforeTheGroupIsFormed"));
+                        "AdoptionTest#aFounderWithNotesCannotSwitchToTheAutopilotBeforeTheGroupIsFormed"));
     }
 
     private static List<Mutant> ofRemovals() {

@@ -13,20 +13,6 @@ final class IdentityMutants {
     static List<Mutant> all() {
         return List.of(
                 mutant(
-                        "removed-replica-counts-any-storage",
-                        "A replica that may count votes checks the storage of each member, also after its removal.",
-                        "PeerStorages",
-                        "(isListed || mayLead)",
-                        "isListed",
-                        "ReplicaStorageIdTest#aRemovedMemberThatOnceJoinedDoesNotCountTheVoteOfAnEmptyDisk"),
-                mutant(
-                        "removed-replica-confirms-founders",
-                        "A replica that is not in its own log confirms no founder.",
-                        "GroupFormation",
-                        "return isRemoved || !peers.isListed();",
-                        "return isRemoved;",
-                        "ReplicaStorageIdTest#aRemovedReplicaDoesNotHelpEmptyFoundersToFormTheGroupAgain"),
-                mutant(
                         "removed-group-keeps-its-storage-id",
                         "A replica whose data was removed has a new storage id.",
                         "StoredState",
@@ -58,8 +44,15 @@ final class IdentityMutants {
                         "data-of-another-group-added",
                         "A replica with the id of another group does not become a member.",
                         "Introductions",
-                        "isSame &= own == 0 ||",
-                        "isSame &= true ||",
-                        "GroupIdentityTest#aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded"));
+                        "isSame &= own == 0 || said.getGroupId() == 0 || said.getGroupId() == own; isSame &= !hasOtherFounders(greeting);",
+                        "",
+                        "GroupIdentityTest#aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded"),
+                mutant(
+                        "data-of-other-founders-added",
+                        "A replica with another founding record does not become a member.",
+                        "Introductions",
+                        "isSame &= !hasOtherFounders(greeting);",
+                        "",
+                        "GroupIdentityTest#aGroupWithoutAnIdIsRecognisedByTheStoragesOfItsFounders"));
     }
 }

@@ -48,7 +48,7 @@ final class OperationMutants {
                                 "commands-accepted-without-space",
                                 "Commands are refused while too few voters have space.",
                                 "io/consenso/runtime/DiskSpace.java",
-                                "usable.size() < protocol.writeQuorum(members)",
+                                "mayHaveSpace < quorum",
                                 "usable.isEmpty()")
                         .foundBy("ReplicaSpaceTest#withoutSpaceOnAMajorityCommandsAreRefusedAndQueriesContinue"),
                 new Mutant(

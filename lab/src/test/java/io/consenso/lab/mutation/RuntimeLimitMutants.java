@@ -16,23 +16,6 @@ final class RuntimeLimitMutants {
     static List<Mutant> all() {
         return List.of(
                 mutant(
-                        "member-by-one-confirmation",
-                        "A replica with an empty storage becomes a member only when all other voters have stored its storage id.",
-                        "Confirmations",
-                        """
-                .allMatch(peer ->
-                        peer.equals(context.self()) || confirmed.contains(peer) || context.formWithout().contains(peer));
-                """,
-                        ".anyMatch(confirmed::contains);",
-                        "ReplicaFormationTest#aWipedReplicaAndALateOneDoNotForgetAnAcknowledgedWrite"),
-                mutant(
-                        "second-storage-admitted-at-once",
-                        "A storage that the log names in place of an earlier one waits until a write quorum has that log.",
-                        "Confirmations",
-                        "byAll && needsNoEarlierVotes(founders)",
-                        "byAll",
-                        "ReplicaFormationTest#wipedReplicasAndLateOnesDoNotForgetAWriteAfterAChange"),
-                mutant(
                         "other-voters-accepted-at-a-start",
                         "A replica starts only with the voters and settings of its group.",
                         "StartChecks",

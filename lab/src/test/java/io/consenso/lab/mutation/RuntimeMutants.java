@@ -36,6 +36,7 @@ final class RuntimeMutants {
                         VersionMutants.all(),
                         TimerMutants.all(),
                         IdentityMutants.all(),
+                        CountingMutants.all(),
                         RepairMutants.all(),
                         DirectoryMutants.all(),
                         MembershipMutants.runtime(),
@@ -414,26 +415,12 @@ final class RuntimeMutants {
     private static List<Mutant> identity() {
         return List.of(
                 mutant(
-                        "lost-storage-not-recognised",
-                        "Messages of a replica with another storage are ignored.",
-                        "StorageFence",
-                        "known.isPresent() && known.getAsLong() != storageId;",
-                        "false;",
-                        "ReplicaMembershipFaultTest#aReplicaReturnsAfterAnotherOneGotANewStorage"),
-                mutant(
                         "message-for-a-lost-storage-accepted",
                         "Messages to a lost storage are not delivered to its replacement.",
                         "Envelope",
                         "return addressee == ANY_STORAGE || addressee == storage;",
                         "return true;",
                         "ReplicaFaultTest#s41_whatWasOnItsWayToALostDiskDoesNotReachTheNewOne"),
-                mutant(
-                        "adopted-peer-keeps-its-acknowledgements",
-                        "Acknowledgements of a peer do not count after it has lost its storage.",
-                        "LostStorage",
-                        "confirmations.remove(from); onReplaced.accept(from);",
-                        "confirmations.remove(from);",
-                        "ReplicaFaultTest#s41_aReplacedDiskRejoinsWhenItsOperatorAllowsIt"),
                 mutant(
                         "unreadable-block-ordered",
                         "Only blocks that can be decoded are proposed.",

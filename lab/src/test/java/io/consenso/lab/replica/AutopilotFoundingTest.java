@@ -5,6 +5,7 @@ package io.consenso.lab.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.Bytes;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
@@ -12,7 +13,9 @@ import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.spi.MalformedFrameException;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.io.ByteArrayInputStream;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the autopilot founds a group, and when it must not. */
@@ -96,13 +100,7 @@ class AutopilotFoundingTest extends PilotedTest {
     @Test
     void aFounderKeepsItsFoundersAcrossARestart() {
         piloted(5, 1, 1, 2, 3);
-        // The others get the confirmations of n3, but it gets none.
-        simulation
-                .network()
-                .filter((from, to, group, frame) ->
-                        to.equals(n(3)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
-                                ? Verdict.DROP
-                                : Verdict.DELIVER);
+        keepFounding(n(3)::equals);
         boot(1, 2, 3);
         propose(leader(), "first");
         assertThat(phase(3)).isEqualTo(Phase.FOUNDING);
@@ -121,7 +119,7 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
-    void aLostDiskDoesNotStrandAFounderThatLacksItsConfirmation() {
+    void aLostDiskDoesNotStrandAFounderThatIsNoMemberYet() {
         onlyTheFirstIsAMember();
         pilotOptions = pilotOptions.withMayFound(false);
         wipe(2);
@@ -130,15 +128,26 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
-    void aProcessThatHasHelpedAFounderHelpsNoSecondGroup() {
+    void aProcessThatHasMetTheOnlyMemberHelpsNoSecondGroup() {
         onlyTheFirstIsAMember();
         wipe(2);
-        runUntil(() -> phase(2) == Phase.FOUNDING);
+        run(3_000);
         wipe(1, 3);
         simulation.network().unfilter();
         simulation.run(LONG);
         assertThat(List.of(phase(1), phase(3))).containsOnly(Phase.EMPTY);
         assertThat(advice(1)).contains("n2 has met a group");
+    }
+
+    @Test
+    void aBoundFounderHelpsNoSecondGroup() {
+        onlyTheFirstIsAMember();
+        run(3_000);
+        wipe(1, 2);
+        simulation.network().unfilter();
+        simulation.run(LONG);
+        assertThat(cluster.leader()).isEmpty();
+        assertThat(advice(3)).startsWith("the majority is lost");
     }
 
     @Test
@@ -149,21 +158,6 @@ class AutopilotFoundingTest extends PilotedTest {
         wipe(1);
         simulation.network().unfilter();
         awaitVoters(1, 2, 3);
-    }
-
-    @Test
-    void foundersThatHaveLeftHelpNoStrandedOne() {
-        piloted(4, 1, 1, 2, 3);
-        boot(1, 2, 3, 4);
-        awaitVoters(1, 2, 3);
-        want(4);
-        awaitVoters(4);
-        want(1, 2, 3, 4);
-        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
-        wipe(1, 2, 3);
-        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
-        run(10_000);
-        assertThat(List.of(phase(2), phase(3))).containsOnly(Phase.EMPTY);
     }
 
     @Test
@@ -178,62 +172,43 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
-    void aFounderWithFixedVotersCannotSwitchBeforeTheGroupIsFormed() {
+    void aFounderWithFixedVotersKeepsThemWhenItSwitchesDuringTheFounding() {
         prepare(3, 1);
-        cluster.crash(n(3));
-        ids(1, 2).forEach(peer -> node(peer).start());
-        run(2_000);
+        keepFounding(n(3)::equals);
+        cluster.start().awaitLeader(SOON);
         usePilots();
-        want(1);
-        cluster.crash(n(1));
-        boot(1);
-        assertThat(cluster.halted().get(n(1))).hasMessageContaining("has begun to form a group with [n2]");
+        want(3);
+        cluster.crash(n(3));
+        simulation.network().isolate(n(3));
+        boot(3);
+        simulation.run(LONG);
+        assertThat(phase(3)).isEqualTo(Phase.FOUNDING);
+        assertThat(replica(n(3)).standing().founders()).contains(Membership.of(ids(1, 2, 3)));
     }
 
-    @Test
-    void theLogDecidesIfFoundersKnowDifferentStoragesOfAThird() {
-        piloted(3, 1, 1, 2, 3);
-        // Only n2 meets the first storage of n1.
+    /** These founders get the record of n1, but never learn that it is agreed. */
+    private void keepFounding(Predicate<PeerId> founders) {
         simulation
                 .network()
-                .filter((from, to, group, frame) ->
-                        group.equals(GROUP) && ids(1, 3).containsAll(List.of(from, to))
-                                ? Verdict.DROP
-                                : Verdict.DELIVER);
-        boot(1, 2, 3);
-        runUntil(() -> phase(2) == Phase.MEMBER);
-        // Without its list, no entry names the storages yet.
-        lists.remove(n(3));
-        wipe(1);
-        simulation.network().unfilter();
-        propose(leader(), "first");
-
-        // n1 meets only the second storage of n2, and n3 knows the first.
-        wipe(2);
-        runUntil(() -> texts(n(1)).contains("first"));
-        run(10_000);
-        assertThat(phase(2)).isEqualTo(Phase.FOUNDING);
-        cluster.await(cluster.transferLeadership(leader(), n(1)), SOON);
-        run(1_000);
-
-        cluster.await(cluster.changeMembership(n(1), members -> members.withVoter(n(1), "n1")), SOON);
-        runUntil(() -> phase(2) == Phase.MEMBER);
-
-        assertThat(voterSets).containsExactly(ids(1, 2, 3));
-        cluster.crash(n(1));
-        propose(leader(), "second");
-        assertThat(texts(leader())).containsExactly("first", "second");
+                .filter((from, to, group, frame) -> founders.test(to)
+                                && group.equals(GROUP)
+                                && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
+                                && (!from.equals(n(1)) || isOfMember(frame))
+                        ? Verdict.DROP
+                        : Verdict.DELIVER);
     }
 
-    /** The others get no confirmations. */
+    private static boolean isOfMember(Bytes introduction) {
+        try {
+            return Greeting.parse(n(1), Envelope.parse(introduction)).said().getMember();
+        } catch (MalformedFrameException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private void onlyTheFirstIsAMember() {
         piloted(3, 1, 1, 2, 3);
-        simulation
-                .network()
-                .filter((from, to, group, frame) ->
-                        !to.equals(n(1)) && group.equals(GROUP) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)
-                                ? Verdict.DROP
-                                : Verdict.DELIVER);
+        keepFounding(peer -> !peer.equals(n(1)));
         boot(1, 2, 3);
         runUntil(() -> phase(1) == Phase.MEMBER);
     }
@@ -420,9 +395,8 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
-    void theAdviceNamesAFounderThatHasLeftDuringTheFounding() {
+    void aFounderThatOnlyOneHasHeardMayLeaveDuringTheFounding() {
         piloted(4, 1, 1, 2, 3, 4);
-        // Only n1 gets the confirmation of n4.
         simulation
                 .network()
                 .filter((from, to, group, frame) ->
@@ -432,9 +406,6 @@ class AutopilotFoundingTest extends PilotedTest {
         cluster.crash(n(4));
         simulation.network().unfilter();
         want(1, 2, 3);
-        simulation.run(LONG);
-        assertThat(advice(1)).contains("n4 does not answer (start it");
-        boot(4);
         awaitVoters(1, 2, 3);
     }
 

@@ -29,7 +29,8 @@ class DirectoryBackupTest extends DirectoryTest {
 
     private PeerId restore(byte[] backup) {
         List<String> commands = List.copyOf(sent);
-        prepare(2);
+        // With the same seed, a new session would get the random number of one in the backup.
+        prepareWithSeed(2, 2);
         sent.addAll(commands);
         PeerId first = cluster.peer(1);
         cluster.storage((node, storage) -> {

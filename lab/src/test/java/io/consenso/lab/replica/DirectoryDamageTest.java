@@ -182,7 +182,10 @@ class DirectoryDamageTest extends DirectoryTest {
 
     @Test
     void damageAtAStartIsRepairedAndOnlyDamagedFilesAreFetched() throws IOException {
-        PeerId follower = leaveBehind(start(3), 81);
+        PeerId leader = start(3);
+        PeerId follower = leaveBehind(leader, 81);
+        // Only the member from which a file has come knows it by the same name.
+        simulation.network().cut(follower, others(leader, follower).get(0));
         restart(follower);
         assertIntact();
         node(follower).kill();

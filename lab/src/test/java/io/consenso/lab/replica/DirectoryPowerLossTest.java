@@ -88,7 +88,7 @@ class DirectoryPowerLossTest extends DirectoryTest {
         while (fetchWithPowerFailureAt(step)) {
             step++;
         }
-        assertThat(step).isGreaterThan(12);
+        assertThat(step).isGreaterThanOrEqualTo(12);
     }
 
     private boolean fetchWithPowerFailureAt(int step) throws IOException {

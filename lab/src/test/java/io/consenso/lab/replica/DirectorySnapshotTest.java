@@ -320,7 +320,7 @@ class DirectorySnapshotTest extends DirectoryTest {
         PeerId leader = start(3);
         restart(leaveBehind(leader, 80));
         assertIntact();
-        run(11_000);
+        run(15_000);
         fetchedBytes = 0;
 
         restart(leaveBehind(leader, 4));

@@ -64,10 +64,14 @@ abstract class DirectoryTest extends ClusterTest<FileJournal> {
 
     /** Creates a cluster that takes snapshots only on request, and keeps no log before them. */
     void prepare(int size) {
+        prepareWithSeed(size, 1);
+    }
+
+    void prepareWithSeed(int size, long seed) {
         options.snapshotEvery(1 << 30, 1 << 30, Duration.ofDays(1))
                 .trailingEntries(0)
                 .snapshotChunkBytes(CHUNK_BYTES);
-        prepare(size, 1);
+        prepare(size, seed);
         cluster.storage((node, storage) -> recorded(node.peer(), storage));
         simulation.network().filter((from, to, group, frame) -> {
             if (SNAPSHOT_CHUNK.isOf(frame)) {

@@ -243,7 +243,16 @@ class GroupIdentityTest extends HistoryTest {
 
     @Test
     void aReplicaWithTheDataOfAnEarlierGroupOfTheSameNameIsNotAdded() {
-        PeerId leader = form();
+        assertDataOfAnEarlierGroupIsNotAdded(form());
+    }
+
+    @Test
+    void aGroupWithoutAnIdIsRecognisedByTheStoragesOfItsFounders() {
+        options.libraryVersion(2);
+        assertDataOfAnEarlierGroupIsNotAdded(start(3));
+    }
+
+    private void assertDataOfAnEarlierGroupIsNotAdded(PeerId leader) {
         PeerId stale = others(leader).get(0);
         cluster.await(cluster.changeMembership(leader, now -> now.without(stale)), SOON);
         run(1_000);
@@ -255,7 +264,7 @@ class GroupIdentityTest extends HistoryTest {
         PeerId second = cluster.leader().orElseThrow();
         cluster.await(cluster.changeMembership(second, now -> now.without(stale)), SOON);
         propose(second, "of the second group");
-        runUntil(() -> identity(second).groupId() != 0);
+        run(1_000);
 
         restart(stale);
         assertThat(failureOf(cluster.changeMembership(second, now -> now.withVoter(stale, ""))))

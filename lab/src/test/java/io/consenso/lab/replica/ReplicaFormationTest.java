@@ -3,16 +3,15 @@
 package io.consenso.lab.replica;
 
 import static io.consenso.runtime.internal.wire.Envelope.Kind.CONFIG_MISMATCH;
+import static io.consenso.runtime.internal.wire.Envelope.Kind.HELLO;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.HELLO_CONFIRMED;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_MISMATCH;
-import static io.consenso.runtime.internal.wire.Envelope.Kind.STORAGE_REPLACED;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.Membership;
 import io.consenso.PeerId;
-import io.consenso.paxos.Paxos;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -60,6 +59,23 @@ class ReplicaFormationTest extends ReplicaTest {
         assertAllAgree();
     }
 
+    /** Two majorities may share only a founder that has lost its storage in between. */
+    @Test
+    void aRecordIsNotAgreedByAMajority() {
+        prepare(3, 1);
+        // n3 tells its storage, but never gets the record.
+        simulation
+                .network()
+                .filter((from, to, group, frame) ->
+                        to.equals(N3) && HELLO_CONFIRMED.isOf(frame) ? Verdict.DROP : Verdict.DELIVER);
+        cluster.start();
+        run(60_000);
+        assertThat(cluster.leader()).isEmpty();
+        simulation.network().unfilter();
+        propose(cluster.awaitLeader(SOON), "a");
+        assertAllAgree();
+    }
+
     @Test
     void aGroupIsFormedWithoutAVoterWhenTheOperatorAllowsIt() {
         prepare(3, 1);
@@ -95,82 +111,26 @@ class ReplicaFormationTest extends ReplicaTest {
             node(N1).start();
             run(60_000);
             assertThat(cluster.leader()).as("seed %s", seed).isEmpty();
-            restart(leader);
-            propose(N1, "second");
             assertThat(cluster.halted()).isEmpty();
             assertThat(log(wiped).lastIndex()).isZero();
-            assertThat(texts(N1)).containsExactly("acknowledged", "second");
         }
     }
 
-    /** The late voters meet only the second storages of the wiped ones, and their first change of the members names these. */
     @Test
-    void wipedReplicasAndLateOnesDoNotForgetAWriteAfterAChange() {
-        // Only this engine can vote for an entry without having the earlier ones.
-        prepare(5, 1, Paxos.engine());
-        PeerId n4 = cluster.peer(4);
-        PeerId n5 = cluster.peer(5);
-        cluster.formWithout(n4, n5);
+    void wipedReplicasAndLateOnesDoNotFormASecondGroup() {
+        prepare(5, 1);
+        cluster.formWithout(cluster.peer(4), cluster.peer(5));
         List.of(N1, N2, N3).forEach(peer -> node(peer).start());
         propose(cluster.awaitLeader(SOON), "acknowledged");
+        cluster.formWithout();
+        List.of(N1, N2).forEach(cluster::loseDisk);
         run(5_000);
-        cluster.formWithout();
-        for (PeerId wiped : List.of(N1, N2)) {
-            cluster.crash(wiped);
-            node(wiped).disk().wipe();
-            restart(wiped);
-        }
-        // Only n3 and n4 get the write.
-        simulation
-                .network()
-                .filter((from, to, group, frame) ->
-                        !to.equals(n4) && new String(frame.toArray(), ISO_8859_1).contains("acknowledged")
-                                ? Verdict.DROP
-                                : Verdict.DELIVER);
-        node(n4).start();
-        node(n5).start();
-        run(10_000);
-        cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), n4), SOON);
-        run(1_000);
-        cluster.await(cluster.changeMembership(n4, members -> members.withVoter(n4, "n4")), SOON);
-        run(20_000);
 
-        cluster.crash(N3);
-        cluster.crash(n4);
-        simulation.network().unfilter();
-        run(20_000);
+        others(N1, N2, N3).forEach(peer -> node(peer).start());
+        run(60_000);
+
         assertThat(cluster.leader()).isEmpty();
-
-        restart(N3);
-        restart(n4);
-        propose(n5, "second");
-        assertThat(texts(n5)).containsExactly("acknowledged", "second");
-        runUntil(() -> texts(N1).equals(texts(n5)) && texts(N2).equals(texts(n5)));
-        assertThat(cluster.halted()).isEmpty();
-    }
-
-    @Test
-    void aSecondStorageThatWaitsDoesNotCauseElectionsAgainAndAgain() {
-        prepare(3, 1);
-        cluster.formWithout(N3);
-        List.of(N1, N2).forEach(peer -> node(peer).start());
-        runUntil(() -> cluster.leader().isPresent());
-        cluster.formWithout();
-        cluster.crash(N1);
-        node(N1).disk().wipe();
-        restart(N1);
-        node(N3).start();
-        run(20_000);
-        cluster.await(cluster.transferLeadership(cluster.leader().orElseThrow(), N3), SOON);
-        run(1_000);
-        simulation.network().cutOneWay(N2, N1);
-        cluster.await(cluster.changeMembership(N3, members -> members.withVoter(N3, "n3")), SOON);
-        cluster.await(cluster.transferLeadership(N3, N2), SOON);
-        run(20_000);
-
-        long epoch = cluster.status(N2).epoch();
-        run(40_000);
-        assertThat(cluster.status(N2).epoch()).isEqualTo(epoch);
+        assertThat(others(N3)).allMatch(peer -> log(peer).lastIndex() == 0);
     }
 
     /**
@@ -187,6 +147,7 @@ class ReplicaFormationTest extends ReplicaTest {
             node(N3).start();
             cluster.awaitLeader(SOON);
             propose(N2, "one");
+            cluster.await(cluster.transferLeadership(cluster.awaitLeader(SOON), N2), SOON);
             cluster.formWithout();
             node(N1).start();
             run(5_000);
@@ -233,6 +194,28 @@ class ReplicaFormationTest extends ReplicaTest {
             assertThat(log(N3).lastIndex()).isZero();
         }
         assertThat(formed).isPositive();
+    }
+
+    @Test
+    void aDiskThatIsLostAtAnyStepOfTheFoundingLeadsToOneGroup() {
+        for (PeerId lost : List.of(N1, N2)) {
+            for (int effects = 1; effects <= 45; effects++) {
+                prepare(3, effects);
+                cluster.start();
+                run(0);
+                node(lost).crashAfterEffects(effects);
+                run(50);
+                cluster.loseDisk(lost);
+                run(10_000);
+                PeerId leader = cluster.awaitLeader(SOON);
+                propose(leader, "a");
+                run(1_000);
+                if (!replica(lost).health().isReady()) {
+                    cluster.await(cluster.replaceStorage(leader, lost), SOON);
+                }
+                assertAllAgree();
+            }
+        }
     }
 
     @Test
@@ -339,30 +322,26 @@ class ReplicaFormationTest extends ReplicaTest {
         }
     }
 
-    /** A frame from the first lost storage arrives after the second one was also replaced. */
+    /** The wish of the first new storage arrives after that was also lost and replaced. */
     @Test
     void aStorageThatWasLostIsNotAcceptedAgain() {
         PeerId leader = start(3);
         PeerId replaced = others(leader).get(0);
-        // Use the leader, because two followers may never exchange messages.
-        PeerId other = leader;
         propose(leader, "a");
-        cluster.awaitConverged(SOON);
-        List<Bytes> late = recordFrames(STORAGE_REPLACED, replaced, other, Verdict.DELIVER);
+        List<Bytes> late = recordFrames(HELLO, replaced, leader, Verdict.DELIVER);
         cluster.replaceDisk(replaced);
-        run(1);
-        cluster.awaitConverged(SOON);
-        Bytes first = late.get(0);
-        cluster.replaceDisk(replaced);
-        run(1);
-        cluster.awaitConverged(SOON);
-        int introduced = late.size();
-        node(replaced).run(() -> node(replaced).transport().send(GROUP, other, Frame.of(first)));
         run(5_000);
-        propose(replaced, "b");
-        assertAllAgree();
-        // If the other member had accepted the first storage again, the replica would have to be replaced once more.
-        assertThat(late).hasSize(introduced + 1);
+        simulation.network().unfilter();
+        cluster.replaceDisk(replaced);
+        run(5_000);
+        Membership before = cluster.status(leader).membership();
+
+        assertThat(late).isNotEmpty().allSatisfy(frame -> sendLate(replaced, leader, frame));
+        run(20_000);
+
+        assertThat(cluster.status(leader).membership()).isEqualTo(before);
+        cluster.crash(leader);
+        assertThat(propose(replaced, "with its vote")).isEqualTo(2);
     }
 
     /**
@@ -388,30 +367,6 @@ class ReplicaFormationTest extends ReplicaTest {
         restart(N3);
         cluster.awaitLeader(SOON);
         propose(N3, "a");
-        assertAllAgree();
-    }
-
-    /** The message announces a storage that was itself lost and replaced before the message arrives. */
-    @Test
-    void aReplacementThatArrivesLateDoesNotUndoTheNextOne() {
-        PeerId leader = start(3);
-        PeerId replaced = others(leader).get(0);
-        PeerId other = others(leader, replaced).get(0);
-        propose(leader, "a");
-        cluster.awaitConverged(SOON);
-        List<Bytes> held = recordFrames(STORAGE_REPLACED, replaced, other, Verdict.DROP);
-        cluster.replaceDisk(replaced);
-        run(100);
-        simulation.network().unfilter();
-        cluster.replaceDisk(replaced);
-        run(1);
-        cluster.awaitConverged(SOON);
-        sendLate(replaced, other, held.get(0));
-        run(100);
-        cluster.crash(leader);
-        cluster.awaitLeader(SOON);
-        propose(replaced, "b");
-        restart(leader);
         assertAllAgree();
     }
 

@@ -9,6 +9,7 @@ import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
@@ -66,14 +67,16 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** After its pause, the leader makes a heartbeat for the lost storage and adds the new one in the same step. */
     @Test
     void aMessageForTheLostStorageDoesNotReachTheNewOne() {
-        for (int pauseAt = 100; pauseAt <= 220; pauseAt += 15) {
-            PeerId leader = start(3);
+        for (int pauseAt = 200; pauseAt <= 215; pauseAt++) {
+            PeerId leader = start(5, pauseAt);
             PeerId lost = others(leader).get(0);
             proposeMany(leader, 10, "a");
             assertAllAgree();
             cluster.loseDisk(lost);
             run(300);
             delayMessages(10, 0);
+            // An introduction would let the leader send its messages first.
+            dropWhere(Envelope.Kind.HELLO::isOf, lost);
             CompletableFuture<Membership> replaced = cluster.replaceStorage(leader, lost);
             run(pauseAt);
             node(leader).pause(Duration.ofMillis(120));

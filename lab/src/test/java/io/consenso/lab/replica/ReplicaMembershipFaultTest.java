@@ -14,7 +14,9 @@ import io.consenso.Role;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.examples.Protocol;
+import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Frame;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -22,6 +24,7 @@ import io.consenso.testkit.trial.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -135,18 +138,6 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
         assertThat(added).isNotDone();
         assertThat(cluster.status(lost).membership().index()).isZero();
         assertThat(cluster.status(lost).role()).isEqualTo(Role.LEARNER);
-    }
-
-    /** After a change of the members, the log names the lost storage. The operator's confirmation does not replace it. */
-    @Test
-    void aStorageThatTheLogNamesIsNotReplaced() {
-        PeerId leader = startWithOthersWaiting(3, 4, 1);
-        propose(leader, "before");
-        change(now -> now.withVoter(N4, ""));
-        PeerId lost = others(leader, N4).get(0);
-        cluster.replaceDisk(lost);
-        run(3_000);
-        assertThat(log(lost).lastIndex()).isZero();
     }
 
     /** The guide says how to give up a change whose new member does not catch up. */
@@ -364,6 +355,30 @@ class ReplicaMembershipFaultTest extends ReplicaTest {
             change(now -> now.withVoter(renewed, ""));
             runUntil(() -> texts(renewed).equals(List.of("before")));
         }
+    }
+
+    @Test
+    void aLateAnswerOfALostStorageIsNotAdded() {
+        PeerId leader = startWithOthersWaiting(3, 4, 1);
+        List<Frame> late = new ArrayList<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (from.equals(N4) && Envelope.Kind.HELLO_CONFIRMED.isOf(frame)) {
+                late.add(Frame.of(frame));
+            }
+            return from.equals(N4) ? Verdict.DROP : Verdict.DELIVER;
+        });
+        failureOf(cluster.changeMembership(leader, now -> now.withVoter(N4, "")));
+        restartEmpty(N4);
+        simulation.network().cutOneWay(leader, N4);
+        CompletableFuture<Membership> added = cluster.changeMembership(leader, now -> now.withVoter(N4, ""));
+        run(10);
+
+        assertThat(late).isNotEmpty();
+        replay(N4, leader, List.copyOf(late));
+        simulation.network().heal();
+
+        assertThat(cluster.await(added, SOON).member(N4).storageId())
+                .isEqualTo(replica(N4).standing().storageId());
     }
 
     private void write(PeerId peer, Log.Batch batch) {

@@ -79,6 +79,7 @@ class ReplicaVersionTest extends ReplicaTest {
     @Test
     void theVersionDoesNotRiseWhileAMemberIsDown() {
         startOld(5, 0, 1);
+        simulation.network().disconnectHints(1);
         PeerId last = cluster.peers().get(0);
         others(last).forEach(peer -> restartAs(peer, 2));
         run(3_000);

@@ -130,6 +130,23 @@ class SurvivingReplicaTest extends ReplicaTest {
     }
 
     @Test
+    void aFounderContinuesWithAllCommandsIfADiskIsLostBeforeTheLateOneHasJoined() {
+        prepare(3, 1);
+        cluster.formWithout(N3);
+        others(N3).forEach(peer -> node(peer).start());
+        proposeMany(cluster.awaitLeader(SOON), 5, "a");
+        cluster.formWithout();
+        cluster.loseDisk(N1);
+        run(10_000);
+        assertThat(replica(N1).health().problem().orElseThrow()).contains("consenso recover");
+        others(N3).forEach(cluster::crash);
+
+        continueAlone(N2);
+
+        assertThat(propose(N2, "b")).isEqualTo(6);
+    }
+
+    @Test
     void theSurvivorKeepsItsEntriesAndAcceptsNewMembers() {
         for (long seed = 1; seed <= Seeds.share(10); seed++) {
             stopAfterCommands(5, seed);

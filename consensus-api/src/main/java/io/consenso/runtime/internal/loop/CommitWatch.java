@@ -68,7 +68,7 @@ final class CommitWatch {
         }
         long time = pacing.time(nowNanos);
         if (nextRoundAt == NONE) {
-            nextRoundAt = time + (WAIT_TIMEOUTS * timeoutNanos << Math.min(stepDowns, DOUBLINGS_MAX));
+            nextRoundAt = time + ((WAIT_TIMEOUTS * timeoutNanos) << Math.min(stepDowns, DOUBLINGS_MAX));
             awaitedIndex = tail.lastIndex();
         } else if (time >= nextRoundAt) {
             nextRoundAt = time + timeoutNanos;

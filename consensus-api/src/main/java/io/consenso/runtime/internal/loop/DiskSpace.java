@@ -31,6 +31,9 @@ final class DiskSpace {
 
     private static final long HAND_OVER_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Followers do not hear each other, so a new leader waits this long for the flags of the other voters. */
+    private static final long ANSWER_NANOS = Duration.ofMillis(250).toNanos();
+
     private final PeerId self;
     private final SpaceReserve disk;
     private final EngineFactory<?> protocol;
@@ -42,6 +45,8 @@ final class DiskSpace {
     private boolean isRefusing;
     private long handOverAtNanos = Long.MIN_VALUE;
     private int handOvers;
+    private long epoch;
+    private long epochAtNanos;
     private volatile Optional<String> refusal = Optional.empty();
 
     DiskSpace(ReplicaContext context, EngineFactory<?> protocol) {
@@ -101,6 +106,10 @@ final class DiskSpace {
 
     /** Decides whether commands are refused, and hands over if that helps. */
     void update(Engine<?> engine, Progress progress, long nowNanos) {
+        if (progress.epoch() != epoch) {
+            epoch = progress.epoch();
+            epochAtNanos = nowNanos;
+        }
         if (isEnoughEverywhere() && refusal.isEmpty()) {
             return;
         }
@@ -111,9 +120,12 @@ final class DiskSpace {
                 .filter(voter -> !low.contains(voter) && (voter.equals(self) || flags.containsKey(voter)))
                 .toList();
         boolean isLeader = progress.role() == Role.LEADER;
-        isRefusing = isLeader && !low.isEmpty() && usable.size() < protocol.writeQuorum(members);
+        int quorum = protocol.writeQuorum(members);
+        int mayHaveSpace =
+                nowNanos - epochAtNanos < ANSWER_NANOS ? members.voters().size() - low.size() : usable.size();
+        isRefusing = isLeader && !low.isEmpty() && mayHaveSpace < quorum;
         refusal = refusal(progress, low);
-        if (isLeader && low.contains(self) && !isRefusing && nowNanos >= handOverAtNanos) {
+        if (isLeader && low.contains(self) && usable.size() >= quorum && nowNanos >= handOverAtNanos) {
             handOverAtNanos = nowNanos + HAND_OVER_PAUSE_NANOS;
             engine.transferLeadership(usable.get(handOvers++ % usable.size()));
         }

@@ -211,7 +211,7 @@ public final class Operations {
     /** Handles an introduction from a process of this group. */
     void onGreeting(Greeting greeting) {
         naming.onGreeting(greeting, current.progress());
-        if (changes.isIdle()) {
+        if (!changes.isSubmitted()) {
             wishes.onGreeting(greeting, current.progress());
         }
     }

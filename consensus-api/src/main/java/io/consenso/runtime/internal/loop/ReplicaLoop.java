@@ -64,6 +64,8 @@ public final class ReplicaLoop<M> {
     /** Whether the result of a poll is only partly processed. */
     private boolean isProcessing;
 
+    private long tickedAt;
+
     /**
      * @param restored the snapshot that the state machine has restored
      * @throws IOException if the storage has damage that cannot be repaired
@@ -111,7 +113,8 @@ public final class ReplicaLoop<M> {
             readAhead.beginRun();
             long now = host.nanoTime();
             shortPath.begin(isDisturbed, now);
-            current.get().tick(pacing.time(now));
+            tickedAt = pacing.time(now);
+            current.get().tick(tickedAt);
             inbox.runUpTo(last, router);
             lag.report(current.get(), now);
             if (shortPath.isSteady()) {
@@ -164,6 +167,7 @@ public final class ReplicaLoop<M> {
     /** Polls the engine in the middle of an input. */
     private void flush() {
         poll(host.nanoTime());
+        current.get().tick(tickedAt);
         shortPath.leave();
     }
 

@@ -204,7 +204,7 @@ public final class Invitations {
                             + " storages. If no founder is a member, stop all of them, delete their data and start them again";
         } else if (!silent.isEmpty() && founders.setup().founders().isPresent() && !founding.knowsGroup()) {
             problem = "waits for all voters to form the group; no reply yet from " + silent
-                    + ". If one of them cannot be started, start all others with the same formWithout";
+                    + ". If one of them has never run and cannot be started, start all others with the same formWithout";
         }
         if (!problem.isEmpty() && !problem.equals(warned)) {
             LOG.warn("{}: {}", context.name(), problem);

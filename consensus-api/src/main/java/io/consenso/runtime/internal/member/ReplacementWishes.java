@@ -38,7 +38,7 @@ public final class ReplacementWishes {
         this.changes = changes;
     }
 
-    /** Call it only while no other change is requested. */
+    /** Call it only while the engine runs no other change. */
     public void onGreeting(Greeting greeting, Progress progress) {
         Membership members = progress.membership();
         PeerId peer = greeting.from();

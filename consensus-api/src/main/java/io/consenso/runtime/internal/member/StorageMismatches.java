@@ -94,7 +94,8 @@ public final class StorageMismatches {
         PeerId self = context.self();
         String text = "the group knows another storage of " + self + ", which contains promises to the group. If this "
                 + "replica was started with a wrong directory, restart it with the right one. If the storage is lost, "
-                + "call replaceStorage(" + self + ") on the leader, or run consenso replace-disk";
+                + "call replaceStorage(" + self + ") on the leader, or run consenso replace-disk. If the others are "
+                + "no majority without it, run consenso recover";
         advice = Optional.of(text);
         // An autopilot replaces the storage by itself.
         if (!isLogged && !setup.mayFound()) {

@@ -29,7 +29,7 @@ import org.springframework.util.unit.DataSize;
  * @param shutdownTimeout How long the application waits for its replicas when it stops, in addition to the leave timeout of the autopilot.
  * @param servesClients Whether remote clients and the consenso command may use the groups. Without TLS, every program that can connect may.
  * @param affectsReadiness Whether the application refuses traffic while a replica is not ready.
- * @param replaceLostStorage Whether this member may return with an empty directory after its data was lost. For one member at a time.
+ * @param replaceLostStorage Whether this member may return with an empty directory after its data was lost.
  * @param formWithout Ids of members that have never been started, and for which a new group does not wait.
  * @param retiredGroups Groups in the data directory that the application has given up. Their data stays.
  * @param local Whether one replica in memory may run if neither members nor a client are configured. By default it may, except on a cloud platform and with the profile prod or production.
