@@ -30,6 +30,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code repair} and {@code recover} do to a damaged directory that has the last copy of a group. */
 final class OnlyCopyTest {
@@ -79,8 +82,8 @@ final class OnlyCopyTest {
         try (Stream<Path> files = Files.list(data.resolve("log").resolve(part))) {
             for (Path file : files.toList()) {
                 byte[] content = Files.readAllBytes(file);
-                int at = new String(content, StandardCharsets.ISO_8859_1).indexOf(VICTIM);
-                if (at >= 0) {
+                String text = new String(content, StandardCharsets.ISO_8859_1);
+                for (int at = text.indexOf(VICTIM); at >= 0; at = text.indexOf(VICTIM, at + 1)) {
                     content[at] ^= 1;
                     Files.write(file, content);
                     flipped++;
@@ -123,6 +126,48 @@ final class OnlyCopyTest {
         damageVictim("journal");
 
         assertThat(run(Consenso.FAILED, "repair", "--yes")).contains("orders: ", "this is the only copy");
+    }
+
+    /** Overwrites the beginning of each file of the journal, or removes the files. */
+    private void loseJournal(String how) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("log").resolve("journal"))) {
+            for (Path file : files.toList()) {
+                switch (how) {
+                    case "zeroed" -> Files.write(file, new byte[64 << 10], StandardOpenOption.WRITE);
+                    case "emptied" -> Files.write(file, new byte[0]);
+                    default -> Files.delete(file);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zeroed", "emptied", "deleted"})
+    void repairMovesNothingIfItCannotReadAnyGroup(String how) throws IOException {
+        try (RocksStorage storage = RocksStorage.open(data, A)) {
+            write(storage, command(6, "the only copy"));
+        }
+        loseJournal(how);
+
+        assertThat(run(Consenso.FAILED, "repair", "--yes")).contains("Nothing has changed", "--has-peers");
+        assertThat(run(0, "repair", "--yes", "--has-peers")).contains("Moved the data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairMovesNothingIfLostRecordsMayHaveHeldAnotherGroup(boolean isLast) throws IOException {
+        try (RocksStorage storage = openWithSnapshot()) {
+            write(storage, command(6, "has a copy on b"));
+            Log.Batch first =
+                    new Log.Batch(Optional.of(Bytes.ofUtf8(VICTIM)), OptionalLong.empty(), List.of(), Optional.empty());
+            storage.write(List.of(new Storage.GroupBatch(VICTIM, first)));
+            if (!isLast) {
+                write(storage, command(7, "later"));
+            }
+        }
+        damageVictim("journal");
+
+        assertThat(run(Consenso.FAILED, "repair", "--yes")).contains("orders: copies on [b]", "may be missing");
     }
 
     @Tag("process")

@@ -34,8 +34,13 @@ final class RemainsReading {
     /** The first record of the journal that RocksDB does not replace. */
     private long from = 1;
 
-    /** Whether the names of the oldest groups were read. A later group is only missed if nothing of it is left. */
+    /** The journal had reached this record when RocksDB was last written. */
+    private long reached;
+
+    /** Whether the names of the oldest groups were read. */
     private boolean hasBeginning;
+
+    private long recordsLost;
 
     private static final class Found {
         private final TreeMap<Long, Entry> membershipEntries = new TreeMap<>();
@@ -57,7 +62,8 @@ final class RemainsReading {
         tolerate(() -> identity = Identity.read(directory).orElse(null));
         storageId = identity != null ? identity.storageId() : storageIdInMark();
         tolerate(() -> readDatabase(resources.add(StorageOpening.readDatabase(directory))));
-        boolean isComplete = tolerate(this::readJournal) && hasBeginning;
+        // A group gets its name in one record and its data in later ones. So one lost record cannot hide both.
+        boolean isComplete = tolerate(this::readJournal) && hasBeginning && recordsLost <= 1;
         readSnapshots();
         List<Remains.Group> named = new ArrayList<>();
         for (Found found : groups.values()) {
@@ -73,7 +79,7 @@ final class RemainsReading {
             }
         }
         named.sort(Comparator.comparing(Remains.Group::name));
-        return new Remains(Optional.ofNullable(identity).map(Identity::self), named, isComplete);
+        return new Remains(Optional.ofNullable(identity).map(Identity::self), named, isComplete && !named.isEmpty());
     }
 
     /** Runs a step until it finds damage. Returns whether it found none. */
@@ -119,6 +125,7 @@ final class RemainsReading {
             }
         }
         from = stored.from();
+        reached = stored.sequence();
         hasBeginning = true;
         for (int number : groups.keySet()) {
             if (!tolerate(() -> readLog(database, number))) {
@@ -180,9 +187,13 @@ final class RemainsReading {
         List<Segment> segments = ClosedDirectory.isMissing(journal) ? List.of() : SegmentPool.list(journal);
         JournalScan scan = JournalScan.of(reader, segments, storageId, from);
         long started = identity == null ? Long.MAX_VALUE : identity.incarnation();
-        JournalSalvage.run(
-                reader, scan, RecordChain.of(scan.stretches(), from, started), Mark.readAny(directory), started);
+        long acknowledged = Math.max(reached, Mark.readAny(directory));
+        JournalSalvage.run(reader, scan, RecordChain.of(scan.stretches(), from, started), acknowledged, started);
         RecordChain chain = RecordChain.of(scan.stretches(), from, started);
+        recordsLost = Math.max(0, acknowledged - chain.last())
+                + chain.gaps().stream()
+                        .mapToLong(gap -> gap.last() - gap.first() + 1)
+                        .sum();
         for (RecordChain.Link link : chain.links()) {
             hasBeginning |= link.first().sequence() == 1;
             JournalRecord record = link.first();
