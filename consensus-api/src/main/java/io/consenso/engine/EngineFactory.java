@@ -103,11 +103,21 @@ public interface EngineFactory<M> {
      * Returns the change that compacts a damaged log up to a durable snapshot, while no engine runs. It keeps each later
      * entry that may be committed. By default, throws {@link UnsupportedOperationException}.
      *
-     * @param log ends at the snapshot or before, or is intact from the snapshot's last entry on
+     * @param log ends at the snapshot or before, or is intact after it. If the epoch of the snapshot's last entry is lost,
+     *     asking for it throws; the runtime then waits for a later snapshot
      * @param snapshot the last position of the snapshot, which is above the floor
      */
     default Log.Batch repair(LogView log, LogPosition snapshot) {
         throw new UnsupportedOperationException(name() + " cannot repair a log");
+    }
+
+    /**
+     * Returns the change that overwrites or removes a damaged entry, while no engine runs and no peer knows the entry to
+     * be committed. The replica may have acknowledged the entry, so the change must keep it if it is committed. Returns an
+     * empty batch if the reports do not suffice; the runtime then asks again. By default, always an empty one.
+     */
+    default Log.Batch replace(LostEntry lost) {
+        return Log.Batch.EMPTY;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
+import io.consenso.engine.LostEntry;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
@@ -84,6 +85,11 @@ public final class Paxos {
         @Override
         public Log.Batch repair(LogView log, LogPosition snapshot) {
             return Recovery.repair(snapshot);
+        }
+
+        @Override
+        public Log.Batch replace(LostEntry lost) {
+            return new VoteReplacement(lost, options).decide();
         }
 
         @Override

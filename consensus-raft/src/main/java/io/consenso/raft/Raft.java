@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
+import io.consenso.engine.LostEntry;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
@@ -76,6 +77,11 @@ public final class Raft {
         @Override
         public Log.Batch repair(LogView log, LogPosition snapshot) {
             return Recovery.repair(log, snapshot);
+        }
+
+        @Override
+        public Log.Batch replace(LostEntry lost) {
+            return new EntryReplacement(lost).decide();
         }
 
         @Override

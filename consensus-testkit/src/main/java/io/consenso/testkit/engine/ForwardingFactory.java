@@ -7,6 +7,7 @@ import io.consenso.Membership;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
+import io.consenso.engine.LostEntry;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
@@ -75,6 +76,11 @@ class ForwardingFactory<M> implements EngineFactory<M> {
     @Override
     public Log.Batch repair(LogView log, LogPosition snapshot) {
         return factory.repair(log, snapshot);
+    }
+
+    @Override
+    public Log.Batch replace(LostEntry lost) {
+        return factory.replace(lost);
     }
 
     @Override

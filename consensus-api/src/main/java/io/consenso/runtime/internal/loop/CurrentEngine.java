@@ -264,6 +264,7 @@ public final class CurrentEngine<M> {
 
     /** Begins or continues a repair after a read of the log has failed. Returns false if no snapshot can replace the entry. */
     boolean tryRepair() {
+        damage.forgetFindings();
         StoredDamage.Peers peers = damage.peersIn(progress.membership());
         boolean isRepairable =
                 repair == null ? damage.isRepairable(apply.appliedIndex(), peers) : repair.coversNewDamage();

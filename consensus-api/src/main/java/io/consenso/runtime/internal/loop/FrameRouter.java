@@ -313,8 +313,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
 
     private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
         if (request.hasNeed()) {
-            supplier.onNeed(
-                    from, request.getNeed(), current.get(), current.progress().commitIndex());
+            supplier.onNeed(from, request.getNeed(), current.get(), current.progress(), current.isMember());
         } else {
             inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
                     .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);

@@ -40,7 +40,8 @@ record LoopWiring<M>(
         Ordering ordering = new Ordering(parts, memory);
         SnapshotDemand demand = new SnapshotDemand(
                 context.host(), parts.apply(), parts.snapshots().store(), tail, wake);
-        SnapshotSupplier supplier = new SnapshotSupplier(context, parts.setup(), parts.frames(), parts.apply(), demand);
+        SnapshotSupplier supplier =
+                new SnapshotSupplier(context, parts.setup(), parts.frames(), parts.log(), parts.apply(), demand);
         GroupFormation formation =
                 new GroupFormation(context, parts.setup(), parts.log().stored(), parts.frames());
         Pacing pacing = new Pacing(parts);

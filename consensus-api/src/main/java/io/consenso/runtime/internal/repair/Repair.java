@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>It waits until the state machine and the disk have finished the work of the last engine.
- *   <li>It stores a snapshot that covers the damage: of its own state if that suffices, else of a peer.
+ *   <li>It stores a snapshot that covers the damage: of its own state if that suffices, else of a peer. While no peer
+ *       has one, it replaces single entries; see {@link EntrySearch}.
  *   <li>It compacts the log up to this snapshot. A new engine can then start, as after a restart.
  * </ol>
  *
@@ -42,6 +43,7 @@ public final class Repair<M> extends IdleEngine<M> {
 
     private final Parts parts;
     private final StoredDamage.Peers peers;
+    private final EntrySearch entries;
     private final SnapshotSearch search;
     private final Progress before;
     private final String cause;
@@ -81,7 +83,8 @@ public final class Repair<M> extends IdleEngine<M> {
         this.parts = parts;
         this.peers = peers;
         this.before = before;
-        search = new SnapshotSearch(parts.replica(), parts.frames(), peers.withData());
+        entries = new EntrySearch(parts);
+        search = new SnapshotSearch(parts.replica(), parts.frames(), entries, peers.withData());
         cause = parts.damage().cause();
         retryNanos = parts.protocol().electionTimeout().toNanos() / QUESTIONS_PER_ELECTION_TIMEOUT;
         LOG.warn(
@@ -98,6 +101,7 @@ public final class Repair<M> extends IdleEngine<M> {
 
     /** Returns whether the repair can go on after a read of the log has failed, because it can replace that entry, too. */
     public boolean coversNewDamage() {
+        entries.restart();
         long applied = parts.apply().appliedIndex();
         return parts.damage().needsPeer(applied) && parts.damage().isRepairable(applied, peers);
     }
@@ -172,7 +176,7 @@ public final class Repair<M> extends IdleEngine<M> {
         long stored = snapshot.map(SnapshotMeta::index).orElse(0L);
         fetch = needsPeer ? search.found(needed).map(offer -> lowered(offer, needed)) : Optional.empty();
         if (needsPeer) {
-            seek(needed, applied.index());
+            return seek(needed, applied.index());
         } else if (stored < applied.index()) {
             step = "takes a snapshot";
             parts.demand().take();
@@ -180,7 +184,7 @@ public final class Repair<M> extends IdleEngine<M> {
             step = "restores a snapshot";
         } else if (parts.log().tail().floor().index() < stored) {
             step = "compacts its log";
-            return parts.protocol().repair(parts.log().tail(), applied);
+            return parts.protocol().repair(parts.damage().withLearnedEpoch(), applied);
         } else {
             isFinished = true;
         }
@@ -196,11 +200,26 @@ public final class Repair<M> extends IdleEngine<M> {
                 : offer;
     }
 
-    private void seek(long needed, long applied) {
+    private Log.Batch seek(long needed, long applied) {
         if (!parts.damage().isRepairable(applied, peers)) {
             throw new UncheckedIOException(parts.damage().beyondRepair());
         }
         step = search.describe(needed);
+        if (fetch.isEmpty() && search.isRefused() && applied < parts.damage().neededIndex()) {
+            if (entries.prepare()) {
+                askAtNanos = nowNanos;
+                parts.wake().run();
+                return Log.Batch.EMPTY;
+            }
+            Log.Batch change = entries.decide();
+            if (!change.isEmpty()) {
+                step = "copies entries from the other members";
+                search.stayWithReporter();
+                askAtNanos = nowNanos;
+                questions = 0;
+                return change;
+            }
+        }
         if (fetch.isEmpty() && nowNanos >= askAtNanos) {
             askAtNanos = nowNanos + retryNanos;
             search.askNext(needed, parts.damage().committed(before.commitIndex()), nowNanos);
@@ -208,5 +227,6 @@ public final class Repair<M> extends IdleEngine<M> {
                 LOG.warn("{}: still {}", parts.replica().name(), describe());
             }
         }
+        return Log.Batch.EMPTY;
     }
 }

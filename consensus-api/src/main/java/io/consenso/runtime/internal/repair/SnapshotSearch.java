@@ -39,6 +39,7 @@ public final class SnapshotSearch {
 
     private final ReplicaContext context;
     private final FrameSender frames;
+    private final EntrySearch entries;
     private final NavigableSet<PeerId> peers;
 
     /** The peers that have not understood the question, and when to ask them again. */
@@ -50,11 +51,18 @@ public final class SnapshotSearch {
     /** The highest commit index that a peer has reported; negative before the first answer. */
     private long commitIndex = -1;
 
-    SnapshotSearch(ReplicaContext context, FrameSender frames, Collection<PeerId> peers) {
+    /** Whether a peer has answered without a snapshot. */
+    private boolean isRefused;
+
+    private PeerId lastReporting;
+
+    SnapshotSearch(ReplicaContext context, FrameSender frames, EntrySearch entries, Collection<PeerId> peers) {
+        this.entries = entries;
         this.context = context;
         this.frames = frames;
         this.peers = new TreeSet<>(peers);
         lastAsked = context.self();
+        lastReporting = context.self();
     }
 
     /** Adds a peer that the damaged data may have named. */
@@ -77,7 +85,18 @@ public final class SnapshotSearch {
         found = found.filter(wanted -> !wanted.equals(fetch));
     }
 
-    /** Asks the next peer for a snapshot that contains this entry. */
+    /** Returns whether a peer has answered without a snapshot. */
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    /** Makes the next question go to the peer that has last reported on an entry. */
+    void stayWithReporter() {
+        PeerId before = peers.lower(lastReporting);
+        lastAsked = before == null ? peers.last() : before;
+    }
+
+    /** Asks the next peer for a snapshot that contains this entry, or else for its report on the last damaged entry. */
     void askNext(long index, List<LogPosition> committed, long nowNanos) {
         oldBuilds.values().removeIf(until -> until <= nowNanos);
         List<PeerId> able =
@@ -94,6 +113,7 @@ public final class SnapshotSearch {
                 .setIndexMin(index);
         committed.forEach(position ->
                 need.addCommitted(LogEnd.newBuilder().setIndex(position.index()).setEpoch(position.epoch())));
+        entries.question().ifPresent(need::setQuestion);
         SnapshotRequest request = SnapshotRequest.newBuilder().setNeed(need).build();
         frames.sendToAnyStorage(lastAsked, Envelope.Kind.SNAPSHOT_REQUEST, Frame.of(Headers.encode(request)));
     }
@@ -116,6 +136,11 @@ public final class SnapshotSearch {
         commitIndex = Math.max(commitIndex, answer.getCommitIndex());
         if (found.isEmpty() && supply.hasMembership()) {
             found = Optional.of(new Fetch(from, snapshotOf(supply)));
+        }
+        isRefused |= !supply.hasMembership();
+        if (supply.hasReport()) {
+            lastReporting = from;
+            entries.onReport(from, supply.getReport(), answer.getCommitIndex());
         }
     }
 

@@ -4,13 +4,16 @@ package io.consenso.runtime.internal.repair;
 
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
 import io.consenso.engine.MembershipCodec;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
@@ -29,6 +32,7 @@ public final class SnapshotSupplier {
     private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final FrameSender frames;
+    private final ReplicaLog log;
     private final ApplyLane apply;
     private final SnapshotDemand demand;
 
@@ -36,16 +40,28 @@ public final class SnapshotSupplier {
     private long neededIndex;
 
     public SnapshotSupplier(
-            ReplicaContext context, GroupSetup<?> setup, FrameSender frames, ApplyLane apply, SnapshotDemand demand) {
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            FrameSender frames,
+            ReplicaLog log,
+            ApplyLane apply,
+            SnapshotDemand demand) {
         this.context = context;
         this.setup = setup;
         this.frames = frames;
+        this.log = log;
         this.apply = apply;
         this.demand = demand;
     }
 
-    /** Offers the newest snapshot. If it is too old, takes one for the next request. A witness has no state to offer. */
-    public void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, long commitIndex) {
+    /**
+     * Offers the newest snapshot. If it is too old, takes one for the next request. If the state is too old as well, and
+     * no leader will change that, reports on the damaged entry. A witness has nothing to offer.
+     *
+     * @param isMember whether this storage is a member, as far as it knows
+     */
+    public void onNeed(PeerId from, SnapshotNeed need, Engine<?> engine, Progress progress, boolean isMember) {
+        long commitIndex = progress.commitIndex();
         GroupIdentity own = context.identity().get().orElseThrow();
         if (!setup.kind().hasState() || own.differsFrom(IdentityCodec.decode(need.getIdentity()))) {
             return;
@@ -66,6 +82,11 @@ public final class SnapshotSupplier {
                 if (end.getIndex() > commitIndex && end.getEpoch() > 0) {
                     engine.committedElsewhere(new LogPosition(end.getIndex(), end.getEpoch()));
                 }
+            }
+            if (need.hasQuestion() && progress.leader().isEmpty() && log.isWritten()) {
+                Optional<Membership> members =
+                        Optional.of(progress.membership()).filter(any -> isMember && !(engine instanceof IdleEngine));
+                EntryReports.write(need.getQuestion(), log.tail(), members).ifPresent(supply::setReport);
             }
         }
         SnapshotChunk answer = SnapshotChunk.newBuilder()

@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -33,6 +34,14 @@ public final class StoredDamage {
     private final StoredState stored;
     private final LogView log;
     private final IntactSnapshots snapshots;
+
+    /** These entries, both ends included, were read or replaced. The storage may still count them as damaged. */
+    private long intactFrom;
+
+    private long intactTo = -1;
+
+    /** The position of a damaged entry whose epoch a peer has reported. */
+    private Optional<LogPosition> learned = Optional.empty();
 
     /**
      * The peers of a damaged replica.
@@ -67,9 +76,56 @@ public final class StoredDamage {
         return lastEntry() > log.floor().index() || snapshots.isStateDamaged();
     }
 
-    private long lastEntry() {
-        return Math.min(
+    /** Returns the last entry that may be damaged; at most the index of the floor if there is none. */
+    long lastEntry() {
+        long last = Math.min(
                 log.lastIndex(), reported().map(Storage.Damage::lastEntry).orElse(0L));
+        return intactFrom <= last && last <= intactTo ? intactFrom - 1 : last;
+    }
+
+    /** Records that the {@link #lastEntry} can be read. */
+    void foundIntact(long index) {
+        intactTo = index == intactFrom - 1 ? intactTo : index;
+        intactFrom = index;
+    }
+
+    /** Records the lost epoch of the {@link #lastEntry}. */
+    void learn(LogPosition position) {
+        learned = Optional.of(position);
+    }
+
+    /** Trusts only the storage again, because a read has failed. */
+    public void forgetFindings() {
+        intactFrom = 0;
+        intactTo = -1;
+        learned = Optional.empty();
+    }
+
+    /** Returns the log, with the epoch that was {@linkplain #learn learned}. */
+    LogView withLearnedEpoch() {
+        return learned.<LogView>map(position -> new LogWithEpoch(log, position)).orElse(log);
+    }
+
+    private record LogWithEpoch(LogView log, LogPosition position) implements LogView {
+        @Override
+        public LogPosition floor() {
+            return log.floor();
+        }
+
+        @Override
+        public long lastIndex() {
+            return log.lastIndex();
+        }
+
+        @Override
+        public OptionalLong epochAt(long index) {
+            return index == position.index() ? OptionalLong.of(position.epoch()) : log.epochAt(index);
+        }
+
+        @Override
+        public List<Entry> entries(long from, long toExclusive, long bytesMax) {
+            return log.entries(from, toExclusive, bytesMax);
+        }
     }
 
     /**
@@ -86,11 +142,7 @@ public final class StoredDamage {
     }
 
     private boolean knowsEpochAt(long index) {
-        try {
-            return log.epochAt(index).isPresent();
-        } catch (UncheckedIOException e) {
-            return false;
-        }
+        return EntryReports.epochAt(withLearnedEpoch(), index).isPresent();
     }
 
     /** Returns whether a state that contains this entry cannot replace what is lost, so a peer must send a snapshot. */

@@ -1,0 +1,96 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.paxos;
+
+import io.consenso.Bytes;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.engine.LostEntry;
+import io.consenso.engine.LostEntry.Report;
+import io.consenso.spi.Entry;
+import io.consenso.spi.Log;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides what takes the place of a vote that cannot be read. If a value was chosen with this vote, the new record has
+ * that value, and at least the ballot in which it was chosen.
+ */
+final class VoteReplacement {
+    /** Below every ballot that a member issues. So any vote wins against such a record, as against a gap. */
+    private static final long NO_VOTE = Ballot.ZERO + 1;
+
+    private final LostEntry lost;
+    private final PaxosOptions options;
+    private final HardState stored;
+
+    VoteReplacement(LostEntry lost, PaxosOptions options) {
+        this.lost = lost;
+        this.options = options;
+        stored = lost.hardState().map(HardState::decode).orElse(HardState.INITIAL);
+    }
+
+    /** Returns an empty batch if the reports do not suffice. */
+    Log.Batch decide() {
+        return lost.reports().stream()
+                .flatMap(report -> report.entry().filter(vote -> outranksLostVote(report, vote)).stream())
+                .findFirst()
+                .or(this::highestOfAll)
+                .map(this::store)
+                .orElse(Log.Batch.EMPTY);
+    }
+
+    /** The lost vote was at most for the promised ballot. All proposals from that of a choice on have its value. */
+    private boolean outranksLostVote(Report report, Entry vote) {
+        return report.commitIndex() >= lost.index()
+                || vote.epoch() >= lost.epochAt(lost.index()).orElse(stored.promised());
+    }
+
+    /** Returns the highest vote of the other voters if no value can be chosen without one of them, as in phase 1. */
+    private Optional<Entry> highestOfAll() {
+        long slot = lost.index();
+        List<Report> voters = lost.reports().stream()
+                .filter(report -> report.members().isPresent())
+                .max(Comparator.comparingLong(Report::commitIndex))
+                .filter(newest -> newest.commitIndex() < slot && slot <= newest.commitIndex() + options.slotsMax())
+                .flatMap(Report::members)
+                .map(this::deciding)
+                .orElse(List.of());
+        if (voters.isEmpty()) {
+            return Optional.empty();
+        }
+        Entry none = new Entry(slot, NO_VOTE, Entry.Kind.NOOP, Bytes.EMPTY);
+        return voters.stream()
+                .flatMap(report -> report.entry().stream())
+                .max(Comparator.comparingLong(Entry::epoch))
+                .or(() -> slot > stored.watermark() ? Optional.of(none) : Optional.empty());
+    }
+
+    /** Returns the reports of the other voters if they meet every write quorum of the slot; otherwise none. */
+    private List<Report> deciding(Membership members) {
+        List<Report> voters = lost.ofAllVoters(members);
+        Configurations configurations = new Configurations(lost.self(), any -> false, options, members);
+        Quorums quorums = configurations.at(lost.index());
+        // Otherwise they elect a leader. Until then, a removed one could still count the lost vote.
+        boolean isNeeded = isNeeded(configurations.at(0)) || isNeeded(configurations.at(Long.MAX_VALUE));
+        List<PeerId> reporting = voters.stream().map(Report::peer).toList();
+        return isNeeded && quorums.meetsEveryQ2(reporting) ? voters : List.of();
+    }
+
+    private boolean isNeeded(Quorums quorums) {
+        List<PeerId> others = quorums.voters().stream()
+                .filter(peer -> !peer.equals(lost.self()))
+                .toList();
+        return !quorums.isQ1(others);
+    }
+
+    /** A replica with a record of a ballot must have promised this ballot. */
+    private Log.Batch store(Entry vote) {
+        Optional<Bytes> raised = vote.epoch() > stored.promised()
+                ? Optional.of(new HardState(vote.epoch(), stored.watermark(), stored.incarnation()).encode())
+                : Optional.empty();
+        return new Log.Batch(raised, OptionalLong.empty(), List.of(vote), Optional.empty());
+    }
+}
