@@ -22,8 +22,10 @@ import java.util.stream.Collectors;
  * Parses and formats addresses and lists of peers. Never looks a name up.
  *
  * <p>An address is {@code host:port}. The host is a name, an IPv4 address, or an IPv6 address in brackets. White space
- * may surround each address and each id, and a list may end with a comma. For all other text, the methods throw {@link
- * IllegalArgumentException} with the cause.
+ * may surround each address and each id. Commas or line breaks separate the items of a list, which may end with a
+ * comma. A {@code #} begins a comment. A comment must not name a member that the list lacks, because a lost line break
+ * looks the same; to comment one out, put the {@code #} directly before it. For all other text, the methods throw
+ * {@link IllegalArgumentException} with the cause.
  */
 public final class Addresses {
     private static final int PORT_MAX = 65_535;
@@ -57,13 +59,15 @@ public final class Addresses {
 
     /** Returns the addresses in a text such as {@code one:7000, two:7000}. There is at least one. */
     public static List<InetSocketAddress> parseList(String text) {
-        return items(text, "host:port").stream().map(Addresses::parse).toList();
+        return atLeastOne(MemberList.ADDRESSES.items(text), "host:port").stream()
+                .map(Addresses::parse)
+                .toList();
     }
 
     /** Returns the peers in a text such as {@code a=one:7000, b=two:7000}, in that order. There is at least one. */
     public static Map<PeerId, InetSocketAddress> parsePeers(String text) {
         Map<PeerId, InetSocketAddress> peers = new LinkedHashMap<>();
-        for (String item : items(text, "id=host:port")) {
+        for (String item : atLeastOne(MemberList.PEERS.items(text), "id=host:port")) {
             int equals = item.indexOf('=');
             if (equals <= 0) {
                 throw new IllegalArgumentException(
@@ -83,7 +87,7 @@ public final class Addresses {
 
     /** Returns the ids in a text such as {@code a, b}. A blank text has none. */
     public static List<PeerId> parseIds(String text) {
-        return Words.list(text).stream().map(PeerId::of).toList();
+        return MemberList.IDS.items(text).stream().map(PeerId::of).toList();
     }
 
     /**
@@ -114,8 +118,7 @@ public final class Addresses {
                         .collect(Collectors.joining(","));
     }
 
-    private static List<String> items(String text, String form) {
-        List<String> items = Words.list(text);
+    private static List<String> atLeastOne(List<String> items, String form) {
         if (items.isEmpty()) {
             throw new IllegalArgumentException("the list is empty; it needs at least one " + form);
         }

@@ -6,6 +6,7 @@ import static io.consenso.ForeignText.quoted;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads lists and keywords in the same way for all commands. */
 @Internal
@@ -33,6 +34,16 @@ public final class Words {
             throw new IllegalArgumentException("an item is missing before a comma in " + quoted(text));
         }
         return items;
+    }
+
+    /**
+     * Returns the items of a list of peers for the autopilot.
+     *
+     * @param warnings gets a message for each member that a comment may hide
+     * @throws IllegalArgumentException if an item is empty, or if the list breaks off at such a comment
+     */
+    public static List<String> wantedPeers(String text, Consumer<String> warnings) {
+        return MemberList.PEERS.wantedItems(text, warnings);
     }
 
     /**

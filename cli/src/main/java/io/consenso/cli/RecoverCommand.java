@@ -157,9 +157,7 @@ final class RecoverCommand extends DirectoryCommand {
     }
 
     private Map<PeerId, InetSocketAddress> addresses() {
-        List<String> all =
-                peers.stream().flatMap(list -> Words.list(list).stream()).toList();
-        return Addresses.parsePeers(Addresses.withBrackets(String.join(",", all)));
+        return Addresses.parsePeers(Addresses.withBrackets(String.join("\n", peers)));
     }
 
     private String author() {

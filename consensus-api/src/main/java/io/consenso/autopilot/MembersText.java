@@ -4,36 +4,42 @@ package io.consenso.autopilot;
 
 import io.consenso.Addresses;
 import io.consenso.PeerId;
+import io.consenso.Words;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads a list of members as people write it. */
 final class MembersText {
+    private static final Logger LOG = LoggerFactory.getLogger(Autopilot.class);
     private static final int FILE_BYTES_MAX = 64 << 10;
 
-    private MembersText() {}
+    /** A file is read twice per second, so only a changed text causes a warning. */
+    private volatile String lastText = "";
 
-    static Map<PeerId, String> parse(String text) {
-        String list = text.replace("\uFEFF", "")
-                .lines()
-                .map(line -> line.split("#", 2)[0].strip())
-                .map(line -> line.endsWith(",") ? line.substring(0, line.length() - 1) : line)
-                .filter(line -> !line.isBlank())
-                .collect(Collectors.joining(","));
+    Map<PeerId, String> parse(String text) {
+        List<String> warnings = new ArrayList<>();
+        String list = String.join(",", Words.wantedPeers(text, warnings::add));
         Map<PeerId, String> members = new TreeMap<>();
         Addresses.parsePeers(list).forEach((id, address) -> members.put(id, Addresses.format(address)));
+        if (!warnings.isEmpty() && !text.equals(lastText)) {
+            LOG.warn("the wanted members are only {}: {}", members.keySet(), warnings.get(0));
+        }
+        lastText = text;
         return Collections.unmodifiableMap(members);
     }
 
-    static Map<PeerId, String> read(Path path) throws IOException {
+    Map<PeerId, String> read(Path path) throws IOException {
         if (!Files.isRegularFile(path)) {
             throw new IOException(path + (Files.exists(path) ? " is not a file" : " does not exist"));
         }

@@ -23,10 +23,10 @@ public interface WantedMembers {
     /**
      * Returns the members in a text such as {@code a=one:7000, b=two:7000}.
      *
-     * @throws IllegalArgumentException if the text is no such list
+     * @throws IllegalArgumentException if the text is no such list, or if it breaks off at a comment that names a member
      */
     static WantedMembers of(String list) {
-        Map<PeerId, String> members = MembersText.parse(list);
+        Map<PeerId, String> members = new MembersText().parse(list);
         return () -> members;
     }
 
@@ -36,6 +36,7 @@ public interface WantedMembers {
      */
     static WantedMembers file(Path path) {
         Objects.requireNonNull(path);
-        return () -> MembersText.read(path);
+        MembersText text = new MembersText();
+        return () -> text.read(path);
     }
 }
