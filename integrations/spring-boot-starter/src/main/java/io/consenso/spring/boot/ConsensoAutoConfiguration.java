@@ -35,6 +35,7 @@ public final class ConsensoAutoConfiguration {
     @Bean
     static GroupBeans consensoGroupBeans(ConfigurableApplicationContext context) {
         PropertyNames.check(context.getEnvironment());
+        StrayMembers.check(context.getEnvironment());
         return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), context.getEnvironment());
     }
 

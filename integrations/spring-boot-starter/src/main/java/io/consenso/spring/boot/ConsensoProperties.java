@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.unit.DataSize;
 
 /**
  * The properties under {@code consenso}. The texts of the components become the metadata for the IDE, so they have no
- * markup. {@link PropertyNames} accepts no other keys.
+ * markup. {@link PropertyNames} accepts no other keys. Boot must not split a list of members at its commas, because
+ * it would also split comments, and drop the line breaks that end them.
  *
  * @param id Name of this process among the members. It must stay the same for its data directory.
  * @param members All members as id=host:port, in a list or with commas between them. The same on every member, and at every start.
@@ -37,11 +39,11 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties("consenso")
 record ConsensoProperties(
         @Nullable String id,
-        @DefaultValue List<String> members,
+        @DefaultValue @Delimiter(Delimiter.NONE) List<String> members,
         @Nullable String data,
         @DefaultValue("default") String cluster,
         @Nullable String listen,
-        @DefaultValue List<String> witnesses,
+        @DefaultValue @Delimiter(Delimiter.NONE) List<String> witnesses,
         @DefaultValue("raft") Engine engine,
         @DefaultValue("1s") Duration electionTimeout,
         @DefaultValue("10s") Duration requestTimeout,
@@ -50,7 +52,7 @@ record ConsensoProperties(
         @DefaultValue("false") boolean servesClients,
         @DefaultValue("true") boolean affectsReadiness,
         @DefaultValue("false") boolean replaceLostStorage,
-        @DefaultValue List<String> formWithout,
+        @DefaultValue @Delimiter(Delimiter.NONE) List<String> formWithout,
         @DefaultValue List<String> retiredGroups,
         @Nullable Boolean local,
         @DefaultValue Autopilot autopilot,
@@ -77,7 +79,7 @@ record ConsensoProperties(
      * @param leaveTimeout How long a member that is not wanted any more waits for its removal when it stops. By default 40 intervals, and at least 20 s.
      */
     record Autopilot(
-            @DefaultValue List<String> members,
+            @DefaultValue @Delimiter(Delimiter.NONE) List<String> members,
             @Nullable String address,
             @DefaultValue("true") boolean founding,
             @DefaultValue List<String> newGroups,
@@ -100,7 +102,7 @@ record ConsensoProperties(
      * @param pendingBytesMax Maximum size of these requests together.
      */
     record Client(
-            @DefaultValue List<String> addresses,
+            @DefaultValue @Delimiter(Delimiter.NONE) List<String> addresses,
             @DefaultValue("4096") int pendingMax,
             @DefaultValue("16MB") DataSize pendingBytesMax) {}
 
@@ -133,7 +135,7 @@ record ConsensoProperties(
             @DefaultValue("128MB") DataSize snapshotBytes,
             @DefaultValue("1h") Duration snapshotInterval,
             @DefaultValue("false") boolean compressSnapshots,
-            @DefaultValue List<String> preferredLeaders,
+            @DefaultValue @Delimiter(Delimiter.NONE) List<String> preferredLeaders,
             @Nullable Integer libraryVersion) {}
 
     /**

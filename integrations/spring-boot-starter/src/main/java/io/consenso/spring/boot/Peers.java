@@ -48,7 +48,7 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
             throw new StartFailure(
                     "Both " + MEMBERS + " and consenso.autopilot are set.",
                     "Use " + MEMBERS + " for members that never change, or only " + SOURCE + ".");
-        } else if (!isList(members.get()) && members.get().matches("(file|dns|statefulset):.*")) {
+        } else if (namesSource(members.get())) {
             throw new StartFailure(MEMBERS + " takes only a list of id=host:port.", "Set " + SOURCE + " instead.");
         }
         Peers peers = new Peers(
@@ -72,32 +72,34 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
         }
     }
 
+    private static boolean namesSource(String text) {
+        return text.matches("(?s)(file|dns|statefulset):.*");
+    }
+
     private static boolean isList(String source) {
-        return source.matches("[^:]*=.*");
+        return source.contains("=") && !namesSource(source);
     }
 
     private static Peers withAutopilot(PeerId self, String source, Optional<InetSocketAddress> address) {
-        InetSocketAddress own = address.or(() -> StartFailure.checking(
-                        SOURCE,
-                        () -> Optional.of(source)
-                                .filter(Peers::isList)
-                                .map(list -> Addresses.parsePeers(list).get(self))))
-                .orElseThrow(() -> new StartFailure(
-                        SOURCE + " is not a list that contains '" + self
-                                + "', so the address of this member is unknown.",
-                        "Correct consenso.id, or set " + ADDRESS
-                                + " to the host:port at which the others reach this member."));
         try {
-            return new Peers(self, Map.of(self, own), Optional.of(wanted(source, own.getPort())));
+            Optional<WantedMembers> list =
+                    Optional.of(source).filter(Peers::isList).map(WantedMembers::of);
+            Map<PeerId, String> listed = list.isPresent() ? list.get().read() : Map.of();
+            InetSocketAddress own = address.or(
+                            () -> Optional.ofNullable(listed.get(self)).map(Addresses::parse))
+                    .orElseThrow(() -> new StartFailure(
+                            SOURCE + " is not a list that contains '" + self
+                                    + "', so the address of this member is unknown.",
+                            "Correct consenso.id, or set " + ADDRESS
+                                    + " to the host:port at which the others reach this member."));
+            WantedMembers wanted = list.isPresent() ? list.get() : named(source, own.getPort());
+            return new Peers(self, Map.of(self, own), Optional.of(wanted));
         } catch (IOException | IllegalArgumentException e) {
             throw StartFailure.invalid(SOURCE, e);
         }
     }
 
-    private static WantedMembers wanted(String source, int port) throws IOException {
-        if (isList(source)) {
-            return WantedMembers.of(source);
-        }
+    private static WantedMembers named(String source, int port) throws IOException {
         String[] parts = source.split(":", 2);
         String rest = parts.length == 2 ? parts[1].strip() : "";
         return switch (parts[0]) {

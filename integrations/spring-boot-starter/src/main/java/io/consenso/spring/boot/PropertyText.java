@@ -34,16 +34,22 @@ final class PropertyText {
         return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
     }
 
-    /** Returns the items with commas between them. An item may have several lines, as a block of YAML does. */
+    /** Returns the items as one text for {@link Addresses}. It keeps the line breaks, because they end comments. */
     static Optional<String> list(String property, List<String> items) {
-        return text(
-                property,
-                items.stream()
-                        .flatMap(String::lines)
-                        .flatMap(line -> Arrays.stream(line.split(",", -1)))
-                        .filter(item -> !item.isBlank())
-                        .map(String::strip)
-                        .collect(Collectors.joining(",")));
+        String list = items.stream()
+                .flatMap(String::lines)
+                .map(PropertyText::withoutBlankItems)
+                .collect(Collectors.joining("\n"));
+        return text(property, list.replaceFirst(",\\s*$", ""));
+    }
+
+    /** A placeholder with an empty default leaves a blank item. A final comma stays: it shows that the list goes on. */
+    private static String withoutBlankItems(String line) {
+        String items = Arrays.stream(line.split(",", -1))
+                .filter(item -> !item.isBlank())
+                .map(String::strip)
+                .collect(Collectors.joining(","));
+        return !items.isEmpty() && line.strip().endsWith(",") ? items + "," : items;
     }
 
     static List<PeerId> ids(String property, List<String> items) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import io.consenso.Addresses;
 import io.consenso.Health;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +45,10 @@ final class RemoteGroups implements Groups {
     RemoteGroups(ConsensoProperties properties, NetworkSettings settings) {
         ConsensoProperties.Client client = properties.client();
         shutdownTimeout = properties.shutdownTimeout();
-        addresses = PropertyText.list(ADDRESSES, client.addresses()).orElseThrow();
+        String list = PropertyText.list(ADDRESSES, client.addresses()).orElseThrow();
+        addresses = StartFailure.checking(ADDRESSES, () -> Addresses.parseList(list)).stream()
+                .map(Addresses::format)
+                .collect(Collectors.joining(","));
         options = StartFailure.checking(
                 "An option under consenso",
                 () -> new ClientOptions(
