@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  * <p>Thread-safe. It keeps a connection to the API server for each of its two kinds of requests.
  */
 public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
-    private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POD_TIMEOUT = Duration.ofSeconds(1);
     private static final int REPLICAS_MAX = 100;
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -76,13 +76,17 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
 
     static StatefulSetMembers inPod(String name, int port, Map<String, String> environment, Path serviceAccount)
             throws IOException {
+        return at(name, port, apiServer(environment), serviceAccount);
+    }
+
+    static InetSocketAddress apiServer(Map<String, String> environment) throws IOException {
         String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         String serverPort = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "");
         if (host.isBlank() || serverPort.isBlank()) {
             throw new IOException("the members of a StatefulSet can be read only in a pod:"
                     + " KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not both set");
         }
-        return at(name, port, Addresses.parse(Addresses.withBrackets(host + ":" + serverPort)), serviceAccount);
+        return Addresses.parse(Addresses.withBrackets(host + ":" + serverPort));
     }
 
     /**
