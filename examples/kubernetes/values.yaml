@@ -6,6 +6,9 @@ replicas: 3
 # Whether empty pods may found a new, empty group. Set it to false after the first install.
 founding: true
 
+# How long a pod that an upgrade replaces keeps running while the majority needs it. 0 turns this protection off.
+rolloutWaitSeconds: 86400
+
 # raft or paxos. A group keeps its engine.
 engine: raft
 

@@ -14,6 +14,11 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ .Release.Name }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* With --reuse-values, a release gets no default from a newer values.yaml. */}}
+{{- define "consenso.rolloutWait" -}}
+{{ hasKey .Values "rolloutWaitSeconds" | ternary .Values.rolloutWaitSeconds 86400 | int64 }}
+{{- end }}
+
 {{- define "consenso.backupClaim" -}}
 {{ .Values.backup.existingClaim | default (printf "%s-backups" .Release.Name) }}
 {{- end }}

@@ -10,8 +10,9 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "consenso.labels" . | nindent 4 }}
 rules:
+  # The hook preStop reads from the status whether a rollout replaces its pod.
   - apiGroups: [apps]
-    resources: [statefulsets/scale]
+    resources: [statefulsets/scale, statefulsets/status]
     resourceNames: [{{ .Release.Name }}]
     verbs: [get]
   # DNS may return the former address of a pod for 30 s.

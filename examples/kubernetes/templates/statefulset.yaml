@@ -23,8 +23,8 @@ spec:
     spec:
       {{- include "consenso.pod" . | nindent 6 }}
       serviceAccountName: {{ .Release.Name }}
-      # A member that is no longer wanted waits up to 20 s for its removal, and then closes its storage.
-      terminationGracePeriodSeconds: 60
+      # After the hook preStop, a member that is no longer wanted waits up to 20 s for its removal, and closes its storage.
+      terminationGracePeriodSeconds: {{ add (include "consenso.rolloutWait" .) 60 }}
       topologySpreadConstraints:
         {{- range $key, $rule := dict "topology.kubernetes.io/zone" .Values.spread.zones "kubernetes.io/hostname" .Values.spread.nodes }}
         - topologyKey: {{ $key }}
@@ -71,9 +71,24 @@ spec:
             {{- if ne (int .Values.application.clientPort) 7000 }}
             - {name: client, containerPort: {{ .Values.application.clientPort }}}
             {{- end }}
-          # A large state may take minutes to load.
-          startupProbe: {httpGet: {path: /live, port: http}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 900}
-          livenessProbe: {httpGet: {path: /live, port: http}, periodSeconds: 10, timeoutSeconds: 5}
+          {{- if int (include "consenso.rolloutWait" .) }}
+          # A rollout deletes this pod even if a lower one is down. The hook keeps it running while the majority needs it.
+          # Kubernetes drops the output of a hook, so it goes to the log of the member.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - >-
+                    unset JDK_JAVA_OPTIONS;
+                    java -XX:SharedArchiveFile=/app/app.jsa -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx32m
+                    -cp /app/app.jar io.consenso.kubernetes.RolloutGuard "$POD" 2>&1 | cat >> /proc/1/fd/1
+          {{- end }}
+          # A large state may take minutes to load. A process that hangs does not get the grace period of a rollout.
+          startupProbe:
+            {httpGet: {path: /live, port: http}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 900, terminationGracePeriodSeconds: 60}
+          livenessProbe: {httpGet: {path: /live, port: http}, periodSeconds: 10, timeoutSeconds: 5, terminationGracePeriodSeconds: 60}
           readinessProbe: {httpGet: {path: /ready, port: http}, periodSeconds: 1, timeoutSeconds: 5}
           resources: {{ toJson .Values.resources }}
           volumeMounts:
