@@ -40,6 +40,13 @@ final class AutopilotMutants {
                                 "return now.disagreement(needed)",
                                 "return now.disagreement(List.of())")
                         .foundBy(FOUNDING + "differentListsFoundNoGroup"),
+                new Mutant(
+                                "comment-shortens-the-list",
+                                "A list of members that breaks off at a comment is refused.",
+                                "io/consenso/MemberList.java",
+                                "withItems.size() == 1 &&",
+                                "false &&")
+                        .foundBy("WantedListTest#aFoldedCommentLeavesNoFounderAlone"),
                 mutant(
                                 "founds-without-permission",
                                 "Without mayFound, no group is founded.",
