@@ -7,8 +7,10 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.LostEntry;
 import io.consenso.engine.LostEntry.Report;
+import io.consenso.engine.MembershipCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,7 @@ final class VoteReplacement {
         return lost.reports().stream()
                 .flatMap(report -> report.entry().filter(vote -> outranksLostVote(report, vote)).stream())
                 .findFirst()
-                .or(this::highestOfAll)
+                .or(() -> members().flatMap(members -> chosenByOthers(members).or(() -> highestOfAll(members))))
                 .map(this::store)
                 .orElse(Log.Batch.EMPTY);
     }
@@ -48,16 +50,64 @@ final class VoteReplacement {
                 || vote.epoch() >= lost.epochAt(lost.index()).orElse(stored.promised());
     }
 
-    /** Returns the highest vote of the other voters if no value can be chosen without one of them, as in phase 1. */
-    private Optional<Entry> highestOfAll() {
-        long slot = lost.index();
-        List<Report> voters = lost.reports().stream()
+    /** Returns the members that decide the slot, unless a peer knows that it is chosen. */
+    private Optional<Membership> members() {
+        return lost.reports().stream()
                 .filter(report -> report.members().isPresent())
                 .max(Comparator.comparingLong(Report::commitIndex))
-                .filter(newest -> newest.commitIndex() < slot && slot <= newest.commitIndex() + options.slotsMax())
-                .flatMap(Report::members)
-                .map(this::deciding)
-                .orElse(List.of());
+                .filter(newest -> newest.commitIndex() < lost.index())
+                .flatMap(newest -> withOwnChanges(newest.members().orElseThrow(), newest.commitIndex()));
+    }
+
+    /** The stored watermark of a peer lags. A change after it counts if it is more than the window before the slot. */
+    private Optional<Membership> withOwnChanges(Membership reported, long chosen) {
+        long last = lost.index() - options.slotsMax() - 1;
+        if (last <= chosen) {
+            return Optional.of(reported);
+        } else if (last > stored.watermark() || chosen < lost.log().floor().index()) {
+            return Optional.empty();
+        }
+        Membership members = reported;
+        for (long slot = chosen + 1; slot <= last; slot++) {
+            List<Entry> value = readable(slot);
+            if (value.isEmpty()) {
+                return Optional.empty();
+            } else if (value.get(0).kind() == Entry.Kind.MEMBERSHIP) {
+                members = MembershipCodec.after(members, value.get(0).payload());
+            }
+        }
+        return Optional.of(members);
+    }
+
+    private List<Entry> readable(long slot) {
+        try {
+            return lost.log().entries(slot, slot + 1, 1);
+        } catch (UncheckedIOException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns a vote that a write quorum has cast in one ballot. These peers may be repairing other entries. */
+    private Optional<Entry> chosenByOthers(Membership members) {
+        Quorums quorums = new Configurations(lost.self(), any -> false, options, members).at(lost.index());
+        return lost.reports().stream()
+                .flatMap(report -> report.entry().stream())
+                .filter(vote -> vote.epoch() != NO_VOTE && quorums.isQ2(castBy(vote.epoch())))
+                .findFirst();
+    }
+
+    private List<PeerId> castBy(long ballot) {
+        return lost.reports().stream()
+                .filter(report ->
+                        report.entry().filter(vote -> vote.epoch() == ballot).isPresent())
+                .map(Report::peer)
+                .toList();
+    }
+
+    /** Returns the highest vote of the other voters if no value can be chosen without one of them, as in phase 1. */
+    private Optional<Entry> highestOfAll(Membership members) {
+        long slot = lost.index();
+        List<Report> voters = deciding(members);
         if (voters.isEmpty()) {
             return Optional.empty();
         }

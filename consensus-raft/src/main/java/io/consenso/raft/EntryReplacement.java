@@ -37,7 +37,7 @@ final class EntryReplacement {
                 .filter(report -> hasSameEntry(report) || followsNewestLeader(report))
                 .findFirst()
                 .map(this::copy)
-                .or(() -> withAllCommitted().map(this::follow))
+                .or(() -> withAllCommitted().map(this::follow).map(this::inNewTerm))
                 .orElse(Log.Batch.EMPTY);
     }
 
@@ -108,6 +108,15 @@ final class EntryReplacement {
             return isKnown ? truncateFrom(index + 1) : Log.Batch.EMPTY;
         }
         return report.entry().isPresent() ? copy(report) : Log.Batch.EMPTY;
+    }
+
+    /** A leader that has removed itself has not reported. It may still count on the entry, so it must not be followed. */
+    private Log.Batch inNewTerm(Log.Batch change) {
+        if (change.isEmpty() || change.hardState().isPresent()) {
+            return change;
+        }
+        Bytes raised = new HardState(term + 1, Optional.empty()).encode();
+        return new Log.Batch(Optional.of(raised), change.truncateFrom(), change.entries(), change.compactTo());
     }
 
     private static Log.Batch truncateFrom(long first) {

@@ -11,8 +11,10 @@ import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
 import io.consenso.spi.Frame;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -284,6 +286,89 @@ class RepairWithoutLeaderTest extends ReplicaTest {
         assertThat(replica(damaged).damage()).isPresent();
         simulation.network().unfilter();
         assertContinuesAfter(8);
+    }
+
+    /** The leader still counts the acknowledgement of the entry that the repair deletes. */
+    @Test
+    void aLeaderThatHasRemovedItselfIsNotFollowedAfterARepair() {
+        protocol = Protocol.RAFT;
+        PeerId leader = start(3);
+        PeerId damaged = others(leader).get(0);
+        PeerId intact = others(leader).get(1);
+        write(leader, 5);
+        var unused = cluster.changeMembership(leader, members -> members.without(leader));
+        runUntil(() -> !cluster.status(intact).membership().contains(leader));
+        simulation.network().cut(leader, intact);
+        run(20);
+        var unanswered = send(leader, "only on one voter");
+        run(30);
+        others(leader).forEach(cluster::crash);
+        simulation.network().cut(leader, damaged);
+        long last = last(damaged);
+        damage(damaged, last, last);
+        others(leader).forEach(this::restart);
+        runUntil(() -> last(damaged) < last);
+
+        simulation.network().heal();
+        run(20_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(propose(intact, "next")).isGreaterThan(unanswered.isCompletedExceptionally() ? 5 : 6);
+    }
+
+    @Test
+    void theLastEntryOfALeaderIsRepairedAtEachStepOfAChange() {
+        for (int step = 0; step <= 4; step++) {
+            prepare(3, 1);
+            PeerId added = cluster.peer(3);
+            PeerId leader = cluster.voters(peer -> others(added))
+                    .joining(List.of(added))
+                    .start()
+                    .awaitLeader(SOON);
+            write(leader, 5);
+            long reached = cluster.status(leader).commitIndex() + step;
+            var unused = cluster.changeMembership(leader, members -> members.withVoter(added, ""));
+            simulation.runUntil(() -> cluster.status(leader).commitIndex() >= reached, Duration.ofSeconds(1));
+            simulation.network().isolate(leader);
+            var unanswered = send(leader, "never committed");
+            run(300);
+            crashAll();
+            damage(leader, last(leader), last(leader));
+
+            cluster.peers().forEach(this::restart);
+
+            runUntil(() -> cluster.leader().isPresent());
+            assertThat(propose(cluster.leader().orElseThrow(), "next")).isEqualTo(6);
+            assertThat(unanswered).isCompletedExceptionally();
+        }
+    }
+
+    @Test
+    void twoOfThreeVotersRepairDifferentEntriesAfterAnElection() {
+        protocol = Protocol.PAXOS;
+        PeerId leader = start(3);
+        write(leader, 5);
+        others(leader).forEach(peer -> simulation.network().cutOneWay(peer, leader));
+        for (int i = 0; i < 4; i++) {
+            var unused = send(leader, "b");
+            run(50);
+        }
+        cluster.crash(leader);
+        List<Optional<Bytes>> before =
+                others(leader).stream().map(this::hardState).toList();
+        runUntil(() -> others(leader).stream().map(this::hardState).noneMatch(before::contains));
+        crashAll();
+        damage(others(leader).get(0), last(leader), last(leader));
+        damage(others(leader).get(1), last(leader) - 1, last(leader) - 1);
+
+        cluster.peers().forEach(this::restart);
+
+        runUntil(() -> cluster.leader().isPresent());
+        assertThat(propose(leader, "next")).isGreaterThan(6);
+    }
+
+    private Optional<Bytes> hardState(PeerId peer) {
+        return node(peer).disk().durable(GROUP).hardState();
     }
 
     @Test
