@@ -57,10 +57,11 @@ Namings(r, m) ==
       choices == {named \in SUBSET late : named # {} /\ Cardinality(Names(named)) = Cardinality(named)}
   IN {[m EXCEPT !.ids = @ \cup named] : named \in choices}
 
-(* No entry changes an id, and a change that keeps a name without an id waits. So a new disk needs two changes. *)
+(* No entry changes an id, so a new disk needs two changes. In a target, 30 keeps n3 without an id. *)
 MayRequest(r, m, target) ==
   /\ Names(target) # m.old
-  /\ \A s \in target : IF Name(s) \in m.old THEN s \in Counted(r, m) ELSE s \in running
+  /\ \A s \in target : IF s % 10 = 0 THEN Name(s) \in WithoutId(r, m)
+                       ELSE IF Name(s) \in m.old THEN s \in Counted(r, m) ELSE s \in running
 
 Decided(m) == [m EXCEPT !.new = Names(m.wanted)]
 Completed(m) == [m EXCEPT !.old = m.new, !.ids = m.wanted, !.wanted = {}]

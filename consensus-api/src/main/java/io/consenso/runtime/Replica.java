@@ -501,8 +501,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
         /**
-         * Lets this voter ask the leader for {@link Replica#replaceStorage} if the group knows another storage of it.
-         * The other voters must be able to decide without it. It has no effect if the group knows this storage.
+         * Lets this voter ask the leader for {@link Replica#replaceStorage} if it starts with an empty storage, and
+         * the group knows another one. The other voters must be able to decide without it, unless there is only one.
          */
         public Builder replaceLostStorage(boolean lost) {
             settings.replaceLostStorage = lost;

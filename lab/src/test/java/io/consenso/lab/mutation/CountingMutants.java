@@ -125,11 +125,18 @@ final class CountingMutants {
                         ": true;",
                         "AdoptionTest#theGroupServesAndLogsNothingWhileAMemberIsDown"),
                 mutant(
-                        "place-kept-for-ever",
-                        "Only a voter whose replacement has begun is added again by itself.",
-                        "StoredState",
-                        "setPlace(Optional.empty());",
+                        "place-valid-after-an-addition",
+                        "A voter that was removed while it caught up does not add itself again.",
+                        "ReplacementWishes",
+                        "|| place.getNumbered() != members.numbered()",
                         "",
-                        "ReplacementWishTest#aVoterThatWasRemovedOnPurposeStaysOutside"));
+                        "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"),
+                mutant(
+                        "one-of-three-voters-takes-over",
+                        "Only a voter that is in every quorum continues alone.",
+                        "ReplacementWishes",
+                        "if (isInEveryQuorum(members)) {",
+                        "if (isInEveryQuorum(members) || progress.leader().isEmpty()) {",
+                        "ReplicaFormationTest#aReplacedStorageWaitsForSoManyMembersThatOneKnowsEveryWrite"));
     }
 }

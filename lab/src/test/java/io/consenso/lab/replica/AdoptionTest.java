@@ -74,6 +74,20 @@ class AdoptionTest extends ReplicaTest {
     }
 
     @Test
+    void aFounderThatOnlyOneHasMetAndThatIsNoMemberYetJoins() {
+        for (long seed = 1; seed <= 4; seed++) {
+            stopWithNotes(
+                    seed, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
+            change = (self, state) ->
+                    self.equals(N3) ? state.clearGroup().clearEngine().setWriteOffset(1_000) : state;
+
+            cluster.peers().forEach(this::restart);
+
+            assertLogNamesAll();
+        }
+    }
+
+    @Test
     void aReplicaCountsNoStorageThatItHasNotNoted() {
         stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
         cluster.loseDisk(N3);
@@ -85,6 +99,17 @@ class AdoptionTest extends ReplicaTest {
         cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), N3), SOON);
 
         assertLogNamesAll();
+    }
+
+    /** Another replica may have noted a storage, which no later entry could take from it. */
+    @Test
+    void aChangeWaitsForAFounderThatTheLeaderHasNotNoted() {
+        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !isOf(note, N3)));
+        others(N3).forEach(this::restart);
+        PeerId leader = cluster.awaitLeader(SOON);
+
+        assertThat(failureOf(cluster.changeMembership(leader, now -> now.withVoter(leader, leader.value()))))
+                .hasMessageContaining("no answer from [n3]");
     }
 
     @Test
@@ -191,7 +216,8 @@ class AdoptionTest extends ReplicaTest {
                     change.apply(self, today.toBuilder().clearRecordStage().clearPeers());
             today.getPeersList().forEach(note -> notes.apply(self, note).ifPresent(old::addPeers));
             Optional<Bytes> encoded = Optional.of(Bytes.wrap(old.build().toByteArray()));
-            Log.Batch batch = new Log.Batch(encoded, OptionalLong.empty(), List.of(), Optional.empty());
+            OptionalLong truncateFrom = old.hasEngine() ? OptionalLong.empty() : OptionalLong.of(1);
+            Log.Batch batch = new Log.Batch(encoded, truncateFrom, List.of(), Optional.empty());
             storage.write(List.of(new Storage.GroupBatch(GROUP, batch)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

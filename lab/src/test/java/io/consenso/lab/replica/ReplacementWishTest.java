@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
+import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.trial.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class ReplacementWishTest extends ReplicaTest {
     private static final PeerId N3 = PeerId.of("n3");
     private static final PeerId N4 = PeerId.of("n4");
+    private static final PeerId N5 = PeerId.of("n5");
 
     @Test
     void aVoterReturnsWithoutACallAlsoAfterAChangeOfTheMembers() {
@@ -126,9 +128,122 @@ class ReplacementWishTest extends ReplicaTest {
         }
     }
 
+    @Test
+    void oneOfTwoVotersReturnsWhileTheOtherCrashesAtEachStep() {
+        for (int effects = -1; effects < 90; effects += 2) {
+            PeerId leader = start(2, effects + 2);
+            PeerId lost = effects % 4 == 1 ? leader : others(leader).get(0);
+            PeerId survivor = others(lost).get(0);
+            proposeMany(leader, 5, "a");
+            cluster.replaceDisk(lost);
+            node(survivor).crashAfterEffects(effects);
+            run(5_000);
+            if (node(survivor).isUp()) {
+                node(survivor).crashAfterEffects(-1);
+            } else {
+                restart(survivor);
+            }
+
+            awaitReturn(lost);
+            assertThat(propose(lost, "b")).isEqualTo(6);
+
+            cluster.replaceDisk(survivor);
+            awaitReturn(survivor);
+            assertThat(propose(survivor, "c")).isEqualTo(7);
+            assertAllAgree();
+        }
+    }
+
+    @Test
+    void theFormerDiskOfOneOfTwoVotersDecidesNothing() {
+        PeerId lost = start(2);
+        propose(lost, "a");
+        node(lost).kill();
+        SimulatedDisk.Image former = node(lost).disk().image();
+        cluster.replaceDisk(lost);
+        awaitReturn(lost);
+        propose(lost, "b");
+
+        node(lost).kill();
+        node(lost).disk().rollBack(former);
+        restart(lost);
+        run(20_000);
+
+        assertThat(cluster.leader()).isEmpty();
+        assertThat(replica(lost).health().problem().orElseThrow()).contains("a wrong directory");
+    }
+
+    @Test
+    void aLeaderThatIsNoFounderAddsTheVoterAgain() {
+        prepare(5, 1);
+        cluster.voters(peer -> others(N4, N5)).joining(List.of(N4, N5)).start();
+        PeerId first = cluster.awaitLeader(SOON);
+        cluster.await(
+                cluster.changeMembership(first, now -> now.withVoter(N4, "").withVoter(N5, "")), SOON);
+        cluster.await(cluster.transferLeadership(first, N4), SOON);
+        cluster.replaceDisk(N3);
+        runUntil(() -> !cluster.status(N4).membership().contains(N3));
+        cluster.crash(N3);
+        run(30_000);
+        cluster.await(cluster.transferLeadership(N4, N5), SOON);
+
+        restart(N3);
+
+        awaitReturn(N3);
+    }
+
+    @Test
+    void aDiskThatIsLostWhileItCatchesUpIsReplacedAgain() {
+        PeerId leader = start(3);
+        PeerId lost = others(leader).get(0);
+        replaceUntilItCatchesUp(leader, lost);
+
+        cluster.replaceDisk(lost);
+
+        awaitReturn(lost);
+    }
+
+    @Test
+    void aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo() {
+        PeerId leader = start(3);
+        PeerId lost = others(leader).get(0);
+        replaceUntilItCatchesUp(leader, lost);
+        simulation.network().isolate(lost);
+
+        cluster.await(cluster.changeMembership(leader, now -> now.without(lost)), SOON);
+        simulation.network().heal();
+        run(30_000);
+
+        assertThat(cluster.status(leader).membership().contains(lost)).isFalse();
+        assertThat(replica(lost).health().problem().orElseThrow()).contains("add it again");
+    }
+
+    @Test
+    void aVoterReturnsWhileALateFounderIsMissing() {
+        prepare(5, 1);
+        cluster.formWithout(N5);
+        others(N5).forEach(peer -> node(peer).start());
+        PeerId lost = others(cluster.awaitLeader(SOON)).get(0);
+        cluster.formWithout();
+
+        cluster.replaceDisk(lost);
+
+        awaitReturn(lost);
+        node(N5).start();
+        awaitReturn(N5);
+    }
+
+    private void replaceUntilItCatchesUp(PeerId leader, PeerId lost) {
+        propose(leader, "a");
+        cluster.replaceDisk(lost);
+        runUntil(() -> !cluster.status(leader).membership().contains(lost));
+        runUntil(() -> cluster.status(leader).membership().contains(lost));
+    }
+
     private void awaitReturn(PeerId peer) {
         run(1);
-        runUntil(() -> replica(peer).health().isReady()
+        runUntil(() -> cluster.replica(peer).isPresent()
+                && replica(peer).health().isReady()
                 && cluster.status(peer).membership().isVoter(peer)
                 && cluster.status(peer).membership().change().isEmpty());
         assertThat(cluster.halted()).isEmpty();

@@ -5,7 +5,6 @@ package io.consenso.lab.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.ConsensusException;
-import io.consenso.Health;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -14,7 +13,6 @@ import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.trial.Seeds;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -272,7 +270,10 @@ class ReplicaLostDiskTest extends ReplicaTest {
             cluster.crash(old);
             restart(old);
             run(5_000);
-            assertThat(replica(old).health()).isEqualTo(new Health(true, Optional.of("not a member of the group")));
+            assertThat(replica(old).health().isLive()).isTrue();
+            assertThat(replica(old).health().problem().orElseThrow())
+                    .startsWith("not a member of the group")
+                    .contains("replaceStorage");
 
             assertThat(replaceStorage(old).voters()).containsExactly(N1, N2, N3);
             run(500);

@@ -240,20 +240,21 @@ class ReplicaMembershipTest extends ReplicaTest {
         propose(leader, "goes on");
     }
 
-    /** Otherwise nobody would notice when the founder that was never reached loses its disk. */
     @Test
-    void aChangeKeepsNoFounderWhoseStorageIsUnknown() {
+    void aFounderThatIsMissingDuringAChangeGetsItsVoteLater() {
         prepare(4, 1);
         cluster.voters(peer -> List.of(N1, N2, N3)).joining(List.of(N4)).formWithout(N1);
         others(N1).forEach(peer -> node(peer).start());
         runUntil(() -> cluster.leader().isPresent());
         PeerId leader = cluster.leader().orElseThrow();
-        Throwable failure = failureOf(cluster.changeMembership(leader, now -> now.withVoter(N4, "n4")));
-        assertThat(failure)
-                .isInstanceOf(ConsensusException.ChangeRefused.class)
-                .hasMessageContaining("no answer from [n1]");
-        assertThat(change(leader, now -> now.without(N1).withVoter(N4, "n4")).voters())
-                .containsExactly(N2, N3, N4);
+        assertThat(change(leader, now -> now.withVoter(N4, "n4")).member(N1).storageId())
+                .isZero();
+
+        node(N1).start();
+        runUntil(() -> cluster.status(N4).membership().member(N1).storageId() != 0);
+
+        cluster.crash(leader);
+        assertThat(propose(N1, "with its vote")).isEqualTo(1);
     }
 
     @Test

@@ -78,7 +78,8 @@ public final class Operations {
                 context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
         naming = new StorageNaming(
                 parts.log().stored().peers(), formation, groupEntries.versions(), parts.apply()::version);
-        wishes = new ReplacementWishes(context, parts.log().stored(), this::changeMembership);
+        wishes = new ReplacementWishes(
+                context, parts.log().stored(), protocol, formation, this::changeMembership, current::takeOver);
         space = new DiskSpace(context, protocol);
         kind = parts.setup().kind();
         tail = parts.log().tail();
@@ -211,9 +212,7 @@ public final class Operations {
     /** Handles an introduction from a process of this group. */
     void onGreeting(Greeting greeting) {
         naming.onGreeting(greeting, current.progress());
-        if (!changes.isSubmitted()) {
-            wishes.onGreeting(greeting, current.progress());
-        }
+        wishes.onGreeting(greeting, current.progress(), changes.isSubmitted());
     }
 
     void onSuccession(PeerId from, Bytes content) throws MalformedFrameException {

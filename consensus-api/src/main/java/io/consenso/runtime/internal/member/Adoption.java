@@ -102,11 +102,21 @@ public final class Adoption {
 
     /** Returns the storages that any member counts, once each of them has reported and no two reports differ. */
     Optional<FoundingRecord> common() {
-        FoundingRecord all =
-                reports.values().stream().map(Greeting::record).reduce(stored.record(), FoundingRecord::merge);
+        FoundingRecord all = merged();
         return all.names().stream().filter(peers::isMember).allMatch(name -> hasReported(name, all.idOf(name)))
                 ? Optional.of(all)
                 : Optional.empty();
+    }
+
+    /** Returns whether a member has noted the sender, which must enter the group before it can report. */
+    boolean awaitsEntryOf(Greeting greeting) {
+        return !greeting.isOfMember()
+                && !greeting.isOfOldBuild()
+                && merged().idOf(greeting.from()) == greeting.storageId();
+    }
+
+    private FoundingRecord merged() {
+        return reports.values().stream().map(Greeting::record).reduce(stored.record(), FoundingRecord::merge);
     }
 
     private boolean hasReported(PeerId name, long storageId) {

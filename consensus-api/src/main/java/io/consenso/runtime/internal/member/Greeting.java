@@ -8,6 +8,7 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Introduction;
 import io.consenso.spi.MalformedFrameException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
  * An introduction that this replica has received, with its sender.
  *
  * @param record that of the sender; empty if it is an {@linkplain #isOfOldBuild old build}
+ * @param wishOf the voter whose wish for a replacement the sender passes on
  */
 public record Greeting(
         PeerId from,
@@ -22,7 +24,8 @@ public record Greeting(
         Envelope.Kind kind,
         Introduction said,
         FoundingRecord record,
-        Set<PeerId> formWithout) {
+        Set<PeerId> formWithout,
+        Optional<PeerId> wishOf) {
     public static Greeting parse(PeerId from, Envelope envelope) throws MalformedFrameException {
         Introduction said =
                 Headers.parse(envelope.content(), Introduction.parser()).header();
@@ -34,7 +37,10 @@ public record Greeting(
                     said,
                     FoundingRecord.of(
                             said.getRecord().getStoragesList(), said.getRecord().getStage()),
-                    said.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()));
+                    said.getFormWithoutList().stream().map(PeerId::of).collect(Collectors.toSet()),
+                    Optional.of(said.getWishOf())
+                            .filter(name -> !name.isEmpty())
+                            .map(PeerId::of));
         } catch (IllegalArgumentException e) {
             throw new MalformedFrameException("an introduction has an invalid peer id: " + e.getMessage());
         }

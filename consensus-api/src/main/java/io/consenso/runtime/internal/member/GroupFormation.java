@@ -155,6 +155,9 @@ public final class GroupFormation {
             answer(greeting);
         }
         proceed();
+        if (greeting.isAnswer() && greeting.isOfMember()) {
+            mismatches.onAnswer();
+        }
         return true;
     }
 

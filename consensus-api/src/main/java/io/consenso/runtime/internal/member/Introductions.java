@@ -61,6 +61,13 @@ public final class Introductions {
         frames.sendTo(storageId, peer, Envelope.Kind.HELLO, frame(hello));
     }
 
+    void passWishOn(PeerId leader, PeerId voter, Place place) {
+        frames.send(
+                leader,
+                Envelope.Kind.HELLO,
+                frame(introduction().setWishOf(voter.value()).setPlace(place)));
+    }
+
     /** Answers after the next write. */
     void confirm(Greeting question) {
         replies.add(
@@ -81,9 +88,10 @@ public final class Introductions {
         frames.sendTo(greeting.storageId(), greeting.from(), Envelope.Kind.CONFIG_MISMATCH, frame(introduction()));
     }
 
-    /** Returns whether this storage wants the leader to replace the lost one. */
+    /** Returns whether this storage wants the leader to replace the lost one. An addition may yet be undone. */
     boolean asksForReplacement() {
-        return context.replaceLostStorage() && !stored.peers().isListed();
+        return context.replaceLostStorage()
+                && (!stored.peers().isListed() || stored.place().isPresent());
     }
 
     /** Returns true once for each peer that does not fit, so that it causes one warning. */

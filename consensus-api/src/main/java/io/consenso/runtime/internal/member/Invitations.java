@@ -77,9 +77,9 @@ public final class Invitations {
     }
 
     /** Invites the sender once, unless it is invited already. */
-    void inviteOnce(Greeting asker) {
+    void inviteOnce(Greeting asker, Optional<Place> place) {
         if (!isInvited(asker.from())) {
-            introductions.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
+            introductions.hello(asker.from(), asker.storageId(), newNumber(), place);
         }
     }
 

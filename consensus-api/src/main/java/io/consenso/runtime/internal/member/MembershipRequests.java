@@ -17,7 +17,6 @@ import io.consenso.runtime.internal.log.FoundingRecord;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.proto.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -255,11 +254,11 @@ public final class MembershipRequests {
         invitations.invite(
                 peer,
                 Optional.of(peer)
-                        .filter(members::isVoter)
-                        .map(voter -> Place.newBuilder()
-                                .setAddress(members.member(voter).address())
-                                .setWitness(members.isWitness(voter))
-                                .build()));
+                        .filter(name -> members.isVoter(name)
+                                || members.change()
+                                        .filter(change -> change.voters().contains(name))
+                                        .isPresent())
+                        .map(voter -> ReplacementWishes.placeOf(voter, members, members.numbered())));
     }
 
     /**
@@ -309,12 +308,13 @@ public final class MembershipRequests {
     }
 
     /**
-     * Returns the processes whose storage is unknown: new members and a returning one that have not answered yet, and
-     * founders without which the group was formed.
+     * Returns the processes whose storage is unknown: new members and a returning one that have not answered yet.
+     * A founder may stay without an id only if no replica can have noted one.
      */
     private Set<PeerId> unknown(Request request) {
         Set<PeerId> unknown = new TreeSet<>(request.requested.members().keySet());
-        unknown.removeIf(peer -> storageOf(peer) != FoundingRecord.NONE);
+        unknown.removeIf(peer -> storageOf(peer) != FoundingRecord.NONE
+                || (stored.peers().isMember(peer) && stored.record().isAgreed()));
         request.returning.filter(peer -> invitations.answerOf(peer).isEmpty()).ifPresent(unknown::add);
         return unknown;
     }

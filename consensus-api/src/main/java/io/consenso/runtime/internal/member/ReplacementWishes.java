@@ -5,10 +5,12 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.Place;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,68 +20,156 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a {@link StorageReplacement} on the leader for a voter that was started with {@code replaceLostStorage}. The voter
- * stores its place and keeps asking, so a later leader adds it if this one stops after the removal. Loop lane only.
+ * stores its {@link Place} and keeps asking, so a later leader adds it if this one stops after the removal. Loop lane only.
  */
 public final class ReplacementWishes {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementWishes.class);
 
     private final ReplicaContext context;
     private final StoredState stored;
+    private final EngineFactory<?> engine;
+    private final Introductions introductions;
+    private final Invitations invitations;
     private final StorageReplacement.Changes changes;
+    private final Runnable takeOver;
 
     /** Why the last attempt for a peer has failed. */
     private final Map<PeerId, String> failures = new ConcurrentHashMap<>();
 
-    private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
+    private final Map<PeerId, Attempt> attempts = new HashMap<>();
 
-    public ReplacementWishes(ReplicaContext context, StoredState stored, StorageReplacement.Changes changes) {
+    private record Attempt(long storageId, CompletableFuture<?> result) {}
+
+    /** @param takeOver makes this replica the only member, without a leader */
+    public ReplacementWishes(
+            ReplicaContext context,
+            StoredState stored,
+            EngineFactory<?> engine,
+            GroupFormation formation,
+            StorageReplacement.Changes changes,
+            Runnable takeOver) {
         this.context = context;
         this.stored = stored;
+        this.engine = engine;
+        introductions = formation.introductions();
+        invitations = formation.invitations();
         this.changes = changes;
+        this.takeOver = takeOver;
     }
 
-    /** Call it only while the engine runs no other change. */
-    public void onGreeting(Greeting greeting, Progress progress) {
+    /** Returns what a voter gets back, as long as no member is added after {@code numbered} of them. */
+    static Place placeOf(PeerId voter, Membership members, int numbered) {
+        return Place.newBuilder()
+                .setAddress(members.member(voter).address())
+                .setWitness(members.isWitness(voter))
+                .setNumbered(numbered)
+                .build();
+    }
+
+    /** @param isChanging whether the engine was asked for a change that has not ended */
+    public void onGreeting(Greeting greeting, Progress progress, boolean isChanging) {
         Membership members = progress.membership();
-        PeerId peer = greeting.from();
-        if (!greeting.asksForReplacement()
-                || progress.role() != Role.LEADER
-                || members.change().isPresent()
-                || !running.isDone()) {
+        attempts.values().removeIf(attempt -> attempt.result.isDone());
+        boolean isBusy = isChanging || members.change().isPresent() || !attempts.isEmpty();
+        PeerId peer = greeting.wishOf().orElse(greeting.from());
+        if (!members.contains(peer)) {
+            if (greeting.wishOf().isPresent() || greeting.asksForReplacement()) {
+                addAgain(peer, greeting, progress, isBusy);
+            }
+        } else if (greeting.wishOf().isEmpty() && greeting.asksForReplacement() && hasOtherStorage(greeting, members)) {
+            replace(greeting, progress, isBusy);
+        }
+    }
+
+    private boolean hasOtherStorage(Greeting wish, Membership members) {
+        return stored.peers().isOther(wish.from(), wish.storageId())
+                || (members.index() == 0 && stored.record().isDisputed(wish.from()));
+    }
+
+    private void replace(Greeting wish, Progress progress, boolean isBusy) {
+        Membership members = progress.membership();
+        PeerId peer = wish.from();
+        Attempt running = attempts.get(peer);
+        // The change waits for the storage that is lost, so the new request must take its place.
+        boolean isBeingAdded = !members.isVoter(peer)
+                && members.change()
+                        .filter(change -> !change.isDecided() && change.voters().contains(peer))
+                        .isPresent();
+        if (isInEveryQuorum(members)) {
+            takeOver(wish, progress);
+        } else if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
+            return;
+        } else if (isBeingAdded || (members.isVoter(peer) && !isBusy)) {
+            follow(peer, wish.storageId(), new StorageReplacement(changes, peer).begin(members));
+        } else if (running == null) {
+            warn(peer, isBusy ? "another change of the members is in progress" : "it is no voter; call replaceStorage");
+        }
+    }
+
+    private boolean isInEveryQuorum(Membership members) {
+        return members.members().size() == 2
+                && members.voters().size() == 2
+                && members.change().isEmpty()
+                && stored.peers().isListed()
+                && !members.isWitness(context.self())
+                && engine.writeQuorum(members) == 2
+                && engine.electionQuorum(members) == 2;
+    }
+
+    /** The voter stores its place first, so that it is added again after a crash of this replica. */
+    private void takeOver(Greeting wish, Progress progress) {
+        Membership members = progress.membership();
+        try {
+            engine.describe(members.without(wish.from()));
+        } catch (IllegalArgumentException e) {
+            warn(wish.from(), "the settings do not fit one voter: " + e.getMessage());
             return;
         }
-        boolean hasOther = stored.peers().isOther(peer, greeting.storageId())
-                || (members.index() == 0 && stored.record().isDisputed(peer));
-        if (members.isVoter(peer) && hasOther) {
-            follow(peer, new StorageReplacement(changes, peer).begin(members));
-        } else if (!members.contains(peer) && greeting.said().hasPlace()) {
-            follow(peer, addAgain(members, peer, greeting.said().getPlace()));
+        // This replica will get a new number.
+        Place place = placeOf(wish.from(), members, members.numbered() + 1);
+        if (!wish.said().getPlace().equals(place)) {
+            invitations.inviteOnce(wish, Optional.of(place));
+        } else if (progress.leader().filter(wish.from()::equals).isEmpty()) {
+            takeOver.run();
         }
     }
 
-    private CompletableFuture<Membership> addAgain(Membership members, PeerId peer, Place place) {
+    /** The voter has no log, so it asks only the founders. They pass its wish on. */
+    private void addAgain(PeerId peer, Greeting wish, Progress progress, boolean isBusy) {
+        Membership members = progress.membership();
+        Place place = wish.said().getPlace();
+        if (!wish.said().hasPlace() || place.getNumbered() != members.numbered() || isBusy) {
+            return;
+        } else if (progress.role() != Role.LEADER) {
+            progress.leader()
+                    .filter(leader -> wish.wishOf().isEmpty())
+                    .ifPresent(leader -> introductions.passWishOn(leader, peer, place));
+            return;
+        }
         try {
             String address = place.getAddress();
-            return changes.change(
-                    place.getWitness() ? members.withWitness(peer, address) : members.withVoter(peer, address),
-                    Optional.empty(),
-                    false);
+            Membership requested =
+                    place.getWitness() ? members.withWitness(peer, address) : members.withVoter(peer, address);
+            follow(peer, wish.storageId(), changes.change(requested, Optional.empty(), false));
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
+            warn(peer, String.valueOf(e.getMessage()));
         }
     }
 
-    private void follow(PeerId peer, CompletableFuture<Membership> replacement) {
-        running = replacement.whenComplete((members, failure) -> {
+    private void follow(PeerId peer, long storageId, CompletableFuture<Membership> replacement) {
+        attempts.put(peer, new Attempt(storageId, replacement.whenComplete((members, failure) -> {
             if (failure == null) {
                 failures.remove(peer);
                 LOG.warn("{}: has replaced the lost storage of {}, as its operator has asked", context.name(), peer);
-                return;
+            } else {
+                warn(peer, String.valueOf(failure.getMessage()));
             }
-            String reason = String.valueOf(failure.getMessage());
-            if (!reason.equals(failures.put(peer, reason))) {
-                LOG.warn("{}: cannot replace the lost storage of {} yet: {}", context.name(), peer, reason);
-            }
-        });
+        })));
+    }
+
+    private void warn(PeerId peer, String reason) {
+        if (!reason.equals(failures.put(peer, reason))) {
+            LOG.warn("{}: cannot replace the lost storage of {} yet: {}", context.name(), peer, reason);
+        }
     }
 }

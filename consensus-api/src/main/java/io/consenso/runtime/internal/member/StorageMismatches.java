@@ -60,7 +60,8 @@ public final class StorageMismatches {
 
     /** Handles a report that the peer counts another storage of this replica. */
     public void onReport(PeerId from, long storageId, StorageMismatch mismatch) {
-        if (mismatch.getSeenStorageId() != stored.storageId() || (stored.isMember() && !peers.isListed())) {
+        if (mismatch.getSeenStorageId() != stored.storageId()
+                || (!peers.isListed() && adoption.advice().isPresent())) {
             return;
         }
         GroupIdentity sender = IdentityCodec.decode(mismatch.getIdentity());
@@ -77,6 +78,9 @@ public final class StorageMismatches {
             }
         } else if (peers.isListed() && isOutdated(mismatch)) {
             introductions.tellReplaced(from, storageId, otherId);
+        } else if (stored.isMember() && !peers.isListed()) {
+            // The sender may only have missed that this storage is being added.
+            advice = Optional.of(mismatchAdvice());
         } else if (mismatch.getMembershipIndex() == 0
                 && adoption.compare(from, storageId, FoundingRecord.EMPTY.orElse(context.self(), otherId))) {
             membersChanged();
@@ -90,23 +94,36 @@ public final class StorageMismatches {
                 || stored.record().lostOf(context.self()).contains(mismatch.getKnownStorageId());
     }
 
-    private void advise() {
+    private String mismatchAdvice() {
         PeerId self = context.self();
-        String text = "the group knows another storage of " + self + ", which contains promises to the group. If this "
+        return "the group knows another storage of " + self + ", which contains promises to the group. If this "
                 + "replica was started with a wrong directory, restart it with the right one. If the storage is lost, "
                 + "call replaceStorage(" + self + ") on the leader, or run consenso replace-disk. If the others are "
                 + "no majority without it, run consenso recover";
-        advice = Optional.of(text);
+    }
+
+    private void advise() {
+        advice = Optional.of(mismatchAdvice());
         // An autopilot replaces the storage by itself.
         if (!isLogged && !setup.mayFound()) {
             isLogged = true;
-            LOG.warn("{}: waits, because {}", context.name(), text);
+            LOG.warn("{}: waits, because {}", context.name(), mismatchAdvice());
+        }
+    }
+
+    /** Call it when a member of the group has answered. */
+    void onAnswer() {
+        if (introductions.asksForReplacement()) {
+            advice = Optional.of("waits until the leader has replaced the lost storage of " + context.self()
+                    + ". If this lasts, see the log of the leader. If " + context.self() + " is no member any more, add"
+                    + " it again. If the others are no majority without it, run consenso recover");
         }
     }
 
     /** Call it when the members or the record have changed. */
     void membersChanged() {
-        advice = adoption.advice();
+        boolean isOther = stored.isMember() && peers.isOther(context.self(), stored.storageId());
+        advice = adoption.advice().or(() -> isOther ? Optional.of(mismatchAdvice()) : Optional.empty());
     }
 
     /** Returns what the operator must do about a storage that does not count. Any thread. */

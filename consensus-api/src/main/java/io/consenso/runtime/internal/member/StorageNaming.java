@@ -49,11 +49,12 @@ public final class StorageNaming {
     /** Invites a late founder, and records its answer. */
     public void onGreeting(Greeting greeting, Progress progress) {
         PeerId from = greeting.from();
-        if (progress.role() != Role.LEADER || !lacksId(from) || adoption.isOpen()) {
+        boolean isLate = adoption.isOpen() ? adoption.awaitsEntryOf(greeting) : lacksId(from);
+        if (progress.role() != Role.LEADER || !isLate) {
             return;
         }
         if (greeting.kind() == Envelope.Kind.HELLO) {
-            invitations.inviteOnce(greeting);
+            invitations.inviteOnce(greeting, Optional.empty());
         } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() != 0) {
             late.put(from, greeting.storageId());
         }
