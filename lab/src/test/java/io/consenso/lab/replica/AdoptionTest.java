@@ -88,6 +88,18 @@ class AdoptionTest extends ReplicaTest {
     }
 
     @Test
+    void membersThatHaveNotMetSayWhyTheyElectNoLeader() {
+        stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> self.equals(N2) || isOf(note, N2)));
+
+        others(N2).forEach(this::restart);
+        run(20_000);
+
+        assertThat(replica(N1).health().problem().orElseThrow()).contains("has not met [n3]", "upgrade all members");
+        restart(N2);
+        assertLogNamesAll();
+    }
+
+    @Test
     void aReplicaCountsNoStorageThatItHasNotNoted() {
         stopWithNotes(1, (self, note) -> Optional.of(note).filter(unused -> !self.equals(N1) || !isOf(note, N3)));
         cluster.loseDisk(N3);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,9 @@ public final class Adoption {
     /** The peers that have answered since the record of this replica last changed. */
     private final Set<PeerId> told = new HashSet<>();
 
+    /** The members that lack a note of this replica, or it of them. */
+    private final Set<PeerId> unmet = new TreeSet<>();
+
     private final List<PeerId> dropped = new ArrayList<>();
 
     Adoption(ReplicaContext context, StoredState stored) {
@@ -51,7 +55,7 @@ public final class Adoption {
         return isOpen() && peers.counted(peer) != FoundingRecord.NONE && !told.contains(peer);
     }
 
-    /** Handles an introduction of this group. Returns whether the record of this replica has changed. */
+    /** Handles an introduction of this group. Returns whether the record of this replica or the advice has changed. */
     boolean onGreeting(Greeting greeting) {
         if (!isOpen() || peers.isOther(greeting.from(), greeting.storageId())) {
             return false;
@@ -59,12 +63,32 @@ public final class Adoption {
         if (greeting.isAnswer()) {
             told.add(greeting.from());
         }
+        boolean isNewlyUnmet = isUnmet(greeting) && unmet.add(greeting.from());
+        if (isNewlyUnmet) {
+            LOG.warn("{}: {}", context.name(), unmetAdvice());
+        }
         if (greeting.isOfOldBuild() || !greeting.isOfMember() || greeting.said().getMembershipIndex() > 0) {
             reports.remove(greeting.from());
-            return false;
+            return isNewlyUnmet;
         }
         reports.put(greeting.from(), greeting);
-        return compare(greeting.from(), greeting.storageId(), greeting.record());
+        return compare(greeting.from(), greeting.storageId(), greeting.record()) || isNewlyUnmet;
+    }
+
+    private boolean isUnmet(Greeting greeting) {
+        Set<PeerId> noted = greeting.record().names();
+        return greeting.isOfMember()
+                && greeting.said().getMembershipIndex() == 0
+                && peers.isListed()
+                && peers.isMember(greeting.from())
+                && (!stored.record().names().contains(greeting.from())
+                        || (noted.contains(greeting.from()) && !noted.contains(context.self())));
+    }
+
+    private String unmetAdvice() {
+        return "has not met " + unmet
+                + " before the upgrade, so they elect and lead each other only when all members run"
+                + " this build. Start and upgrade all members; until then, let another one lead";
     }
 
     /** Takes over what a counted peer knows about the names in the record. Returns whether the record has changed. */
@@ -126,12 +150,13 @@ public final class Adoption {
                 : report != null && report.storageId() == storageId;
     }
 
-    /** Returns what the operator must do if a name is disputed. */
+    /** Returns what the operator must do if a name is disputed, or if members have not met. */
     Optional<String> advice() {
         return stored.record().names().stream()
                 .filter(name -> isOpen() && stored.record().isDisputed(name))
                 .findFirst()
-                .map(Adoption::advice);
+                .map(Adoption::advice)
+                .or(() -> isOpen() && !unmet.isEmpty() ? Optional.of(unmetAdvice()) : Optional.empty());
     }
 
     private static String advice(PeerId name) {
