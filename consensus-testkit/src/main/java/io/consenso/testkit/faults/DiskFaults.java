@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +35,16 @@ final class DiskFaults {
     private final RandomGenerator random;
     private long repairs;
     private final Set<SimulatedNode> lost = new LinkedHashSet<>();
-    private final Set<PeerId> damagedEver = new TreeSet<>();
+    /** The last disk that each node has lost, unless it has returned. */
+    private final Map<SimulatedNode, SimulatedDisk.Image> former = new HashMap<>();
+
     private final Set<PeerId> mayHaveHalted = new TreeSet<>();
     private final Set<PeerId> replaced = new TreeSet<>();
     private final Set<PeerId> wiped = new TreeSet<>();
     private long replacements;
+    private boolean losesAtAnyTime;
+    private long earlyLosses;
+    private long returns;
 
     /**
      * Creates the faults.
@@ -56,6 +60,20 @@ final class DiskFaults {
         Map<SimulatedNode, DiskOptions> normal = new HashMap<>();
         target.nodes().forEach(node -> normal.put(node, node.disk().options()));
         speeds = new Layers<>((node, speed) -> node.disk().options(speed), normal::get);
+    }
+
+    void loseAtAnyTime() {
+        losesAtAnyTime = true;
+    }
+
+    /** Returns how many disks were lost before all nodes had joined. */
+    long earlyLosses() {
+        return earlyLosses;
+    }
+
+    /** Returns how many lost disks have returned. */
+    long returns() {
+        return returns;
     }
 
     Set<PeerId> mayBeHalted() {
@@ -121,8 +139,8 @@ final class DiskFaults {
                 target.canRepair(node.peer())
                         ? damageRepairably(node, () -> damageSnapshots(disk))
                         : damage(node, disk::damageSnapshots);
-            case LOST_DISK -> damage(node, () -> lose(node));
-            case WIPED_DISK -> damage(node, this::hasJoinedOrIsLate, () -> wipe(node));
+            case LOST_DISK -> damage(node, losesAtAnyTime, () -> lose(node));
+            case WIPED_DISK -> damage(node, losesAtAnyTime, () -> wipe(node));
             default -> throw new IllegalArgumentException("no fault of a disk: " + fault);
         };
     }
@@ -154,12 +172,11 @@ final class DiskFaults {
     }
 
     private @Nullable Runnable damage(SimulatedNode node, Damage how) {
-        return damage(node, this::hasJoined, how);
+        return damage(node, false, how);
     }
 
-    /** Damages the disk if all nodes fulfil the condition. Until a group is formed, it needs every disk. */
-    private @Nullable Runnable damage(SimulatedNode node, Predicate<SimulatedNode> isReady, Damage how) {
-        if (!isDamaged(node, isReady, how)) {
+    private @Nullable Runnable damage(SimulatedNode node, boolean atAnyTime, Damage how) {
+        if (!isDamaged(node, atAnyTime, how)) {
             return null;
         }
         mayHaveHalted.add(node.peer());
@@ -172,12 +189,14 @@ final class DiskFaults {
         };
     }
 
-    private boolean isDamaged(SimulatedNode node, Predicate<SimulatedNode> isReady, Damage how) {
-        if (!target.hasOperator() || !target.nodes().stream().allMatch(isReady) || !isAllowed(node) || !how.happens()) {
+    /** Until all nodes have joined, a group may need every disk. */
+    private boolean isDamaged(SimulatedNode node, boolean atAnyTime, Damage how) {
+        boolean isEarly = !target.nodes().stream().map(SimulatedNode::peer).allMatch(target::hasJoined);
+        if (!target.hasOperator() || (isEarly && !atAnyTime) || !isAllowed(node) || !how.happens()) {
             return false;
         }
+        earlyLosses += isEarly ? 1 : 0;
         damaged.add(node);
-        damagedEver.add(node.peer());
         if (!isBeyondAtlas) {
             target.diskDamaged(node.peer());
         }
@@ -196,7 +215,7 @@ final class DiskFaults {
         if (isBeyondAtlas) {
             return damage(node, how);
         }
-        if (!isDamaged(node, this::hasJoined, how)) {
+        if (!isDamaged(node, false, how)) {
             return null;
         }
         repairing.add(node);
@@ -223,15 +242,6 @@ final class DiskFaults {
         target.diskRepaired(node.peer());
     }
 
-    private boolean hasJoined(SimulatedNode node) {
-        return target.hasJoined(node.peer()) || damagedEver.contains(node.peer());
-    }
-
-    /** A node that starts late can still join after a disk is wiped, because the empty replica answers it. */
-    private boolean hasJoinedOrIsLate(SimulatedNode node) {
-        return hasJoined(node) || processes.isLate(node);
-    }
-
     private boolean isAllowed(SimulatedNode node) {
         return !damaged.contains(node)
                 && (isBeyondAtlas || (!failing.contains(node) && target.mayLoseDisk(node.peer())));
@@ -241,8 +251,7 @@ final class DiskFaults {
         if (!mayLose(node)) {
             return false;
         }
-        lost.add(node);
-        node.crash();
+        takeOut(node);
         processes.preventRestart(node);
         return true;
     }
@@ -251,16 +260,37 @@ final class DiskFaults {
         if (!mayLose(node)) {
             return false;
         }
-        lost.add(node);
+        SimulatedDisk.Image earlier = former.get(node);
+        takeOut(node);
         wiped.add(node.peer());
         target.loseDisk(node.peer());
+        if (earlier != null && random.nextBoolean()) {
+            mount(node, earlier);
+        }
         return true;
+    }
+
+    private void takeOut(SimulatedNode node) {
+        lost.add(node);
+        node.crash();
+        if (losesAtAnyTime) {
+            former.put(node, node.disk().image());
+        }
+    }
+
+    /** Gives a node that has just got an empty disk one of its earlier disks instead. */
+    private void mount(SimulatedNode node, SimulatedDisk.Image earlier) {
+        target.simulation().note("an earlier disk of " + node.peer() + " returns");
+        returns++;
+        node.crash();
+        node.disk().rollBack(earlier);
+        node.restart();
     }
 
     /** Returns false if the node has no log on the simulated disk yet, or keeps its log elsewhere. */
     private boolean mayLose(SimulatedNode node) {
         return node.isUp()
-                && node.disk().lastIndex() > 0
+                && (losesAtAnyTime || node.disk().lastIndex() > 0)
                 && (!isBeyondAtlas || lost.size() < (target.nodes().size() - 1) / 2);
     }
 
@@ -274,10 +304,7 @@ final class DiskFaults {
     }
 
     private void replace(SimulatedNode node) {
-        if (!target.nodes().stream().allMatch(this::hasJoined)) {
-            target.simulation().after(OPERATOR_INTERVAL, () -> replace(node));
-            return;
-        }
+
         node.crash();
         processes.preventRestart(node);
         replaceWhenSafe(node);
@@ -293,17 +320,19 @@ final class DiskFaults {
         replacements++;
         processes.allowRestart(node);
         target.replaceDisk(node.peer());
+        if (lost.contains(node) && former.containsKey(node) && random.nextInt(4) == 0) {
+            mount(node, former.remove(node));
+        }
         watch(node);
     }
 
-    /** Waits until the replica has recovered, and replaces its disk again if it halts before. */
+    /** Waits until the replica has recovered. */
     private void watch(SimulatedNode node) {
         target.simulation().after(OPERATOR_INTERVAL, () -> {
             if (target.hasRecovered(node.peer())) {
                 damaged.remove(node);
                 lost.remove(node);
-            } else if (target.hasReplacementFailed(node.peer())) {
-                replace(node);
+
             } else {
                 watch(node);
             }

@@ -7,13 +7,16 @@ import io.consenso.testkit.simulation.SimulatedTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Draws one schedule. */
 final class FaultDraw {
@@ -67,7 +70,50 @@ final class FaultDraw {
                 }
             }
         }
+        if (nodes > 2 && weights.containsKey(FaultKind.WIPED_DISK) && random.nextInt(3) == 0) {
+            wipeAFounder();
+        }
         return new FaultSchedule(drawn);
+    }
+
+    /**
+     * Wipes a disk during the founding, or soon after the last late start, which random times would rarely hit. Often it
+     * is the disk of the late node, and another node has not met it.
+     */
+    private void wipeAFounder() {
+        Optional<Fault> late = drawn.stream()
+                .filter(fault -> fault.kind() == FaultKind.LATE_START)
+                .max(Comparator.comparing(Fault::end));
+        Duration begin = late.map(Fault::end).orElse(Duration.ZERO);
+        Duration delay = Duration.ofNanos(rounded((long) (100_000 * StrictMath.pow(10_000, random.nextDouble()))));
+        Duration at = begin.plus(delay);
+        if (at.toNanos() >= lengthNanos) {
+            return;
+        }
+        List<Integer> order = shuffled();
+        int wiped = late.filter(unused -> random.nextBoolean())
+                .map(fault -> fault.nodes().get(0))
+                .orElse(order.get(0));
+        Duration lasting = fault(FaultKind.WIPED_DISK, at.toNanos()).lasting();
+        if (during(at, at.plus(lasting))
+                .anyMatch(other ->
+                        other.kind().limit() != Limit.NONE && other.nodes().equals(List.of(wiped)))) {
+            return;
+        }
+        add(new Fault(at, FaultKind.WIPED_DISK, List.of(wiped), lasting, 0));
+        if (weights.containsKey(FaultKind.CUT)
+                && random.nextBoolean()
+                && during(begin, at)
+                                .filter(other -> other.kind().limit() == Limit.CUT)
+                                .count()
+                        < options.cutsMax()) {
+            add(new Fault(begin, FaultKind.CUT, List.of(wiped, order.get(order.get(1) == wiped ? 2 : 1)), delay, 0));
+        }
+    }
+
+    private Stream<Fault> during(Duration from, Duration to) {
+        return drawn.stream()
+                .filter(fault -> fault.at().compareTo(to) <= 0 && fault.end().compareTo(from) >= 0);
     }
 
     private Map<FaultKind, Integer> kinds() {

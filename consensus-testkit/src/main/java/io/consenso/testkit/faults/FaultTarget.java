@@ -26,9 +26,6 @@ interface FaultTarget {
     /** Returns whether the group can do without the disk of this node, which is down. Call it until it returns true. */
     boolean isReplaceable(PeerId peer);
 
-    /** Returns whether the replacement of this node's disk has failed and must be repeated. */
-    boolean hasReplacementFailed(PeerId peer);
-
     /** Returns whether the replica of this node has halted or did not start. */
     boolean isHalted(PeerId peer);
 
@@ -47,7 +44,7 @@ interface FaultTarget {
     /** Returns whether all nodes are voters of the group and no change of the members is in progress. */
     boolean areAllMembers();
 
-    /** Returns whether this node has been a member of each of its groups. */
+    /** Returns whether this node has had a vote and entries in each of its groups. */
     boolean hasJoined(PeerId peer);
 
     /** Returns whether the groups survive the loss of this disk in addition to those that are not repaired yet. */
@@ -102,11 +99,6 @@ interface FaultTarget {
 
         @Override
         public boolean isReplaceable(PeerId peer) {
-            return false;
-        }
-
-        @Override
-        public boolean hasReplacementFailed(PeerId peer) {
             return false;
         }
 

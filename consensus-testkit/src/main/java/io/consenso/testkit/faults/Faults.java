@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A fault that finds nothing to break, such as a power failure of a node that is down, is skipped. So is damage to
  * disks that a group need not survive. If the schedule contains {@link FaultKind#LEAVE}, or the group has a witness, a node
  * with a damaged disk is removed from the group and joins it with an empty disk. Then the damaged disks are a minority of
- * all voters that decide or were requested. Otherwise one disk is damaged at a time, and it is replaced only while all other
- * replicas have all data, as {@code replaceLostStorage} requires. The node is down until then. Damage that a
+ * all voters that decide or were requested. Otherwise the node starts with an empty disk and {@code replaceLostStorage}, and
+ * the undamaged disks always form both quorums. No disk is damaged before every node has a vote. Damage that a
  * snapshot can replace counts in the same way, but the replica must repair it by itself, and must not halt.
  */
 public final class Faults {
@@ -63,6 +63,14 @@ public final class Faults {
             requireNodes(fault);
             later(fault.at(), () -> begin(fault));
         }
+    }
+
+    /**
+     * Lets disks also be lost before every node has a vote, which may stop a group for good, and lets some lost disks
+     * return. Call it before the nodes start, and only if they use the simulated storage.
+     */
+    public void loseDisksAtAnyTime() {
+        disks.loseAtAnyTime();
     }
 
     /** Ends all faults and restarts all nodes. A disk is replaced as soon as it is safe. Idempotent. */
@@ -102,6 +110,12 @@ public final class Faults {
         effects.putAll(target.effects());
         if (disks.repairs() > 0) {
             effects.put("damage repaired by the replica", disks.repairs());
+        }
+        if (disks.earlyLosses() > 0) {
+            effects.put("disks lost before all nodes have joined", disks.earlyLosses());
+        }
+        if (disks.returns() > 0) {
+            effects.put("lost disks that return", disks.returns());
         }
         return effects;
     }

@@ -41,11 +41,6 @@ record PilotedGroup(SimulatedCluster<?> cluster, ListOperator operator) implemen
     }
 
     @Override
-    public boolean hasReplacementFailed(PeerId peer) {
-        return false;
-    }
-
-    @Override
     public boolean isHalted(PeerId peer) {
         return cluster.isHalted(peer);
     }

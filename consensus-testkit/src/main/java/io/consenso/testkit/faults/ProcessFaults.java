@@ -21,7 +21,7 @@ final class ProcessFaults {
     private final FaultTarget target;
     private final BiConsumer<Duration, Runnable> later;
     private final Set<SimulatedNode> down = new LinkedHashSet<>();
-    private final Set<SimulatedNode> late = new LinkedHashSet<>();
+
     private final Set<SimulatedNode> held = new LinkedHashSet<>();
     private final Layers<SimulatedNode, Double> slowness = new Layers<>(SimulatedNode::slowDown, node -> 1.0);
     private final Map<Work, Layers<SimulatedNode, Duration>> workTimes = new EnumMap<>(Work.class);
@@ -59,7 +59,7 @@ final class ProcessFaults {
             }
             case CRASH_IN_TASK -> takeDown(node, () -> node.crashAfterEffects((int) fault.number()));
             case RESTART_LOOP -> takeDown(node, () -> loop(node, fault));
-            case LATE_START -> node.disk().everIndex() == 0 ? takeDown(node, () -> delayStart(node)) : null;
+            case LATE_START -> node.disk().everIndex() == 0 ? takeDown(node, node::crash) : null;
             case CHANGED_OPTIONS -> restartAs(node, MemberSetup.Kind.OTHER_LIMITS, fault.number());
             case OLDER_BUILD -> restartAs(node, MemberSetup.Kind.OLDER_BUILD, fault.number());
             case OTHER_VOTERS ->
@@ -87,11 +87,6 @@ final class ProcessFaults {
         }
         how.run();
         return () -> release(node);
-    }
-
-    private void delayStart(SimulatedNode node) {
-        node.crash();
-        late.add(node);
     }
 
     /** Closes the replica, and then ends its process. If the fault is over by then, starts the next process. */
@@ -128,11 +123,6 @@ final class ProcessFaults {
         node.restart();
     }
 
-    /** Returns whether the node waits for its first start. */
-    boolean isLate(SimulatedNode node) {
-        return late.contains(node);
-    }
-
     /** Keeps the node, which is down, from being restarted before {@link #allowRestart}. */
     void preventRestart(SimulatedNode node) {
         held.add(node);
@@ -143,7 +133,7 @@ final class ProcessFaults {
     }
 
     private void release(SimulatedNode node) {
-        late.remove(node);
+
         if (!down.remove(node) || held.contains(node)) {
             return;
         }

@@ -4,15 +4,18 @@ package io.consenso.testkit.faults;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.Replica;
+import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.MemberSetup;
 import io.consenso.testkit.simulation.MembershipOperator;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -33,6 +36,8 @@ final class ReplicaGroups implements FaultTarget {
 
     /** For each damaged disk, whether its node leaves the groups before it gets a new one. */
     private final Map<PeerId, Boolean> leavesFirst = new HashMap<>();
+
+    private final Set<PeerId> joined = new HashSet<>();
 
     /** What the operator does. */
     enum Procedures {
@@ -77,27 +82,40 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public boolean hasJoined(PeerId peer) {
-        return groups.stream()
-                .allMatch(group -> group.node(peer).disk().durable(group.name()).lastIndex() > 0);
+        if (!joined.contains(peer) && groups.stream().allMatch(group -> hasJoined(group, peer))) {
+            joined.add(peer);
+        }
+        return joined.contains(peer);
+    }
+
+    /** A founder that was left out gets entries before the log names its storage. */
+    private static boolean hasJoined(SimulatedCluster<?> group, PeerId peer) {
+        return group.node(peer).disk().durable(group.name()).lastIndex() > 0
+                && (CountedStorages.isFounder(group, peer) || CountedStorages.isCountedBy(group, peer, peer));
+    }
+
+    private boolean isFormed() {
+        return first.peers().stream().anyMatch(this::hasJoined);
     }
 
     @Override
     public boolean mayLoseDisk(PeerId peer) {
         return operators.isEmpty()
-                ? option.mayLoseDisk()
+                ? option.mayLoseDisk(peer)
                 : operators.stream().allMatch(operator -> operator.mayLoseDisk(peer));
     }
 
     @Override
     public void diskDamaged(PeerId peer) {
-        option.diskDamaged();
+        option.diskDamaged(peer);
         operators.forEach(operator -> operator.diskDamaged(peer));
-        leavesFirst.put(peer, procedures != Procedures.ALL || random.nextBoolean());
+        // Only a group that exists can remove a node.
+        leavesFirst.put(peer, (procedures != Procedures.ALL || random.nextBoolean()) && hasJoined(peer));
     }
 
     @Override
     public void diskRepaired(PeerId peer) {
-        option.diskRepaired();
+        option.diskRepaired(peer);
         operators.forEach(operator -> operator.diskRepaired(peer));
     }
 
@@ -114,10 +132,7 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public boolean isReplaceable(PeerId peer) {
-        if (operators.isEmpty()) {
-            return option.haveOthersAllData(peer);
-        }
-        if (!leavesFirst(peer)) {
+        if (operators.isEmpty() || !leavesFirst(peer)) {
             return true;
         }
         operators.forEach(operator -> operator.discardDisk(peer));
@@ -149,9 +164,11 @@ final class ReplicaGroups implements FaultTarget {
         first.loseDisk(peer);
     }
 
-    /** {@code formWithout} may name only replicas that have never been started. */
+    /** The operator removes {@code formWithout} from the settings when the group is formed. */
     private void endFormation() {
-        groups.forEach(SimulatedCluster::formWithout);
+        if (isFormed()) {
+            groups.forEach(SimulatedCluster::formWithout);
+        }
     }
 
     @Override
@@ -159,11 +176,6 @@ final class ReplicaGroups implements FaultTarget {
         return operators.isEmpty()
                 ? option.hasRecovered(peer)
                 : operators.stream().noneMatch(operator -> operator.isInRepair(peer));
-    }
-
-    @Override
-    public boolean hasReplacementFailed(PeerId peer) {
-        return operators.isEmpty() && isHalted(peer);
     }
 
     @Override
@@ -188,7 +200,7 @@ final class ReplicaGroups implements FaultTarget {
 
     @Override
     public boolean areAllMembers() {
-        return operators.stream().allMatch(MembershipOperator::areAllMembers);
+        return operators.isEmpty() ? option.isDone() : operators.stream().allMatch(MembershipOperator::areAllMembers);
     }
 
     @Override

@@ -57,6 +57,7 @@ final class Delivery extends Event {
             return;
         }
         network.delivered(link, frame, traced);
+        process.transport.arrived(group, link.from.peer(), frame);
         network.simulation().enter(process, null, () -> receiver.onFrame(link.from.peer(), frame));
     }
 }

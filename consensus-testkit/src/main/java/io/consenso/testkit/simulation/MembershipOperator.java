@@ -7,6 +7,7 @@ import io.consenso.Internal;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
+import io.consenso.engine.EngineFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,10 +66,28 @@ public final class MembershipOperator {
 
     private record Request(PeerId leader, Set<PeerId> voters, boolean replacesStorage, CompletableFuture<?> future) {}
 
-    /** Creates an operator of a group in which all nodes are voters. */
+    /** Creates an operator of a group in which all nodes become voters. It adds those that are no founders. */
     public MembershipOperator(SimulatedCluster<?> cluster) {
         this.cluster = cluster;
-        possible = new PossibleVoters(new TreeSet<>(cluster.peers()));
+        possible = new PossibleVoters(cluster.founders());
+        if (!cluster.founders().containsAll(cluster.peers())) {
+            watch();
+        }
+    }
+
+    /** Returns whether these nodes form both quorums of all nodes, and whether the settings of the engine fit them alone. */
+    public static boolean mayContinueAlone(SimulatedCluster<?> cluster, List<PeerId> nodes) {
+        Membership all = Membership.of(cluster.peers());
+        EngineFactory<?> engine = cluster.engineOf(cluster.peer(1));
+        if (nodes.size() < Math.max(engine.writeQuorum(all), engine.electionQuorum(all))) {
+            return false;
+        }
+        try {
+            engine.describe(Membership.of(nodes));
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** Begins to remove a member. Returns false if the other voters cannot be a group. */
@@ -182,11 +201,14 @@ public final class MembershipOperator {
         return learners;
     }
 
-    /** Returns whether these members contain a storage of the node that it has no more. */
+    /** Returns whether these members contain the node, but not its new storage. */
     private boolean hasLostStorage(Membership members, PeerId peer) {
         return repairs.get(peer) == Disk.NEW
                 && members.contains(peer)
-                && members.member(peer).storageId() != cluster.node(peer).disk().storageId();
+                && cluster.leader()
+                        .filter(leader -> StoredRecord.of(cluster, leader).counted(peer, members)
+                                == CountedStorages.presentStorage(cluster, peer))
+                        .isEmpty();
     }
 
     /** At most half of the voters can be witnesses. */

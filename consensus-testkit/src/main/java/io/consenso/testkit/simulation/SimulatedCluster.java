@@ -149,6 +149,16 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return engines.apply(peer).canRepair();
     }
 
+    /** Returns the voters that the first member is given. */
+    Set<PeerId> founders() {
+        return new TreeSet<>(voters.apply(peer(1)));
+    }
+
+    /** Returns the engine with which this member would start now. */
+    EngineFactory<?> engineOf(PeerId peer) {
+        return engines.apply(peer);
+    }
+
     /** Sets the engine for {@link MemberSetup.Kind#OTHER_SETTINGS}. */
     public SimulatedCluster<S> wrongEngine(EngineFactory<?> engine) {
         wrongEngine = Optional.of(engine);
@@ -456,7 +466,9 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
 
     private Replica start(SimulatedNode node, ReplicatedState machine, boolean replaceLostStorage) throws IOException {
         boolean joins = joining.contains(node.peer()) || wanted.isPresent();
-        boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS) && !joins;
+        boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS)
+                && !joins
+                && !founders().equals(Set.copyOf(otherVoters(node.peer())));
         boolean hasOtherSettings = isMisconfigured(node, MemberSetup.Kind.OTHER_SETTINGS);
         Collection<PeerId> founders = hasOtherVoters ? otherVoters(node.peer()) : voters.apply(node.peer());
         Replica.Builder builder = node.runtime(() -> Node.start(

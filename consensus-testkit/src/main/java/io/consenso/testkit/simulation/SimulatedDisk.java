@@ -360,7 +360,7 @@ public final class SimulatedDisk {
         return logs.computeIfAbsent(group, key -> new MemoryLog());
     }
 
-    private MemoryLog safeLog(String group) {
+    MemoryLog safeLog(String group) {
         return safeLogs.computeIfAbsent(group, key -> new MemoryLog());
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.simulation;
 
+import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
@@ -21,6 +22,7 @@ final class SimulatedTransport implements Transport {
     private final SimulatedNetwork network;
     private final Map<String, Receiver> receivers = new LinkedHashMap<>();
     private final Set<PeerId> added = new HashSet<>();
+    private final Map<String, Arrivals> watched = new LinkedHashMap<>();
     private boolean closed;
 
     SimulatedTransport(SimulatedProcess process) {
@@ -100,6 +102,18 @@ final class SimulatedTransport implements Transport {
     @Nullable
     Receiver receiver(String group) {
         return closed ? null : receivers.get(group);
+    }
+
+    /** Records the frames that arrive for this group from now on. */
+    Arrivals watch(String group) {
+        return watched.computeIfAbsent(group, name -> new Arrivals());
+    }
+
+    void arrived(String group, PeerId from, Bytes frame) {
+        Arrivals arrivals = watched.get(group);
+        if (arrivals != null) {
+            arrivals.add(from, frame);
+        }
     }
 
     void disconnected(PeerId peer) {

@@ -19,6 +19,7 @@ import io.consenso.testkit.engine.Observers;
 import io.consenso.testkit.engine.UnsyncedBytes;
 import io.consenso.testkit.faults.Faults;
 import io.consenso.testkit.history.History;
+import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.MemberSetup;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -59,6 +60,7 @@ final class Group<S extends ReplicatedState> {
     private final StateDisks disks;
     private final Divergences divergences;
     private final VersionCheck versions;
+    private final CountedStorages counted;
     private final Costs costs;
     private final EngineObserver<?> observer;
     private final SimulatedCluster<ReplicatedState> cluster;
@@ -94,6 +96,7 @@ final class Group<S extends ReplicatedState> {
                 agreement, new EffectsCheck(history, finding), trial::digest, environment.state(), application);
         divergences = new Divergences(finding);
         versions = new VersionCheck(finding);
+        counted = new CountedStorages(what -> finding.accept(new AssertionError("one storage: " + what)));
         cluster = newCluster
                 .of(trial.engine(environment.limits()), this::newMachine)
                 .options(peer -> load.bounded(
@@ -112,7 +115,8 @@ final class Group<S extends ReplicatedState> {
                 .host((node, host) -> application.host(host));
         disks = new StateDisks(nodes, kind, simulation.random("state disks/" + cluster.name()));
         observer = observer();
-        cluster.engine(peer -> watcher.apply(observed(trial.engine(environment.limits(setup(peer))), peer)));
+        cluster.engine(peer -> watcher.apply(
+                counted.watch(cluster, peer, observed(trial.engine(environment.limits(setup(peer))), peer))));
         trial.equip(cluster);
     }
 
@@ -141,6 +145,10 @@ final class Group<S extends ReplicatedState> {
 
     AgreementCheck agreement() {
         return agreement;
+    }
+
+    CountedStorages counted() {
+        return counted;
     }
 
     EffectsCheck effects() {

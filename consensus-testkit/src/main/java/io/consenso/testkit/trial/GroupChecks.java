@@ -88,10 +88,25 @@ final class GroupChecks<S extends ReplicatedState> {
 
     /** Soon after the faults, a majority of the voters follows a leader, even if only one voter is left. */
     void electsALeader() {
+        awaitLeader(timeToElect());
+    }
+
+    private Duration timeToElect() {
         // A replica that closes waits for the snapshot that it restores or writes. Its next start restores it again.
-        awaitLeader(slowTimeouts(10)
+        return slowTimeouts(10)
                 .plus(environment.state().restoring().multipliedBy(2))
-                .plus(environment.state().writing()));
+                .plus(environment.state().writing());
+    }
+
+    /** As {@link #electsALeader}, but returns false if an {@link EarlyLoss} has stopped the group for good. */
+    boolean outlastsEarlyLosses() {
+        EarlyLoss loss = new EarlyLoss(group, trial.engine(environment.limits()));
+        if (group.faults().replacements() == 0 && group.faults().mayBeHalted().isEmpty()) {
+            return true;
+        }
+        boolean goesOn = verdict.poll(() -> hasLeader() && !loss.hasStoppedGroup(), timeToElect());
+        require(goesOn || loss.hasStoppedGroup(), "no leader within " + timeToElect());
+        return goesOn;
     }
 
     PeerId awaitLeader() {

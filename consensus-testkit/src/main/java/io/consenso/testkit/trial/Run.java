@@ -56,6 +56,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private final Optional<AutopilotChecks> autopilot;
     private final long startedNanos = System.nanoTime();
     private boolean formsWithoutLate;
+    private boolean joinsLate;
+    private boolean grows;
+    private boolean isStopped;
 
     Run(Trial<S> trial, long seed, Optional<FaultSchedule> given, Trace trace) {
         this.trial = trial;
@@ -173,12 +176,13 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         return report();
     }
 
-    /** Returns false if a group with an autopilot has lost too many disks to go on. */
+    /** Returns false if a group has lost too many disks to go on. */
     private boolean outlastsFaults() {
         if (autopilot.isEmpty()) {
             verdict.pass(trial.faultyFor());
             mend();
-            return true;
+            isStopped = !groups.stream().allMatch(GroupChecks::outlastsEarlyLosses);
+            return !isStopped;
         }
         if (!autopilot.get().pass(trial.faultyFor())) {
             return false;
@@ -221,6 +225,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         List<SimulatedCluster<ReplicatedState>> clusters =
                 groups.stream().map(GroupChecks::cluster).toList();
         Faults faults = autopilot.map(checks -> checks.start(schedule, trial)).orElseGet(() -> withOperator(clusters));
+        if (!trial.replacesStorage()) {
+            faults.loseDisksAtAnyTime();
+        }
         groups.forEach(group -> group.group().suffers(faults));
         nodes.library().start(clusters, trial.faultyFor());
         nodes.remote()
@@ -235,6 +242,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
 
     private Faults withOperator(List<SimulatedCluster<ReplicatedState>> clusters) {
         mayFormWithoutLate(clusters);
+        mayGrow(clusters);
         return changesMembers ? schedule.applyToAll(clusters) : schedule.applyTo(cluster);
     }
 
@@ -243,7 +251,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         autopilot.ifPresent(checks -> checks.diskLost(peer));
     }
 
-    /** If some replicas start late, the others form the groups without them in half of the runs. */
+    /** If some replicas start late, the others form the groups without them in half of the runs. Some of these start with {@code join}. */
     private void mayFormWithoutLate(List<SimulatedCluster<ReplicatedState>> clusters) {
         PeerId[] late = schedule.faults().stream()
                 .filter(fault -> fault.kind() == FaultKind.LATE_START)
@@ -252,11 +260,27 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                 .map(cluster::peer)
                 .distinct()
                 .toArray(PeerId[]::new);
-        formsWithoutLate = late.length > 0
-                && 2 * late.length < cluster.peers().size()
-                && simulation.random("formation").nextBoolean();
+        RandomGenerator random = simulation.random("formation");
+        formsWithoutLate = late.length > 0 && 2 * late.length < cluster.peers().size() && random.nextBoolean();
+        // With other quorums than majorities, the founders may need the late ones.
+        joinsLate = formsWithoutLate && changesMembers && random.nextBoolean();
+        if (joinsLate) {
+            clusters.forEach(group -> group.joining(List.of(late)));
+        }
         if (formsWithoutLate) {
             clusters.forEach(group -> group.formWithout(late));
+        }
+    }
+
+    /** In some runs, only the first nodes found the groups. The operator adds the others in the first change. */
+    private void mayGrow(List<SimulatedCluster<ReplicatedState>> clusters) {
+        List<PeerId> all = cluster.peers();
+        RandomGenerator random = simulation.random("founders");
+        grows = changesMembers && !formsWithoutLate && all.size() > 1 && random.nextInt(3) == 0;
+        if (grows) {
+            int founders = random.nextBoolean() ? all.size() - 1 : random.nextInt(1, all.size());
+            clusters.forEach(
+                    group -> group.voters(peer -> all.subList(0, founders)).joining(all.subList(founders, all.size())));
         }
     }
 
@@ -387,6 +411,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.put("queued frames", simulation.network().queued());
         effects.put("nodes with an empty disk", (long) faults().wiped().size());
         effects.put("formed without late nodes", formsWithoutLate ? 1L : 0L);
+        effects.put("runs that add nodes to the founders", grows ? 1L : 0L);
+        effects.put("late nodes that start with join", joinsLate ? 1L : 0L);
+        effects.put("runs that an early loss has stopped", isStopped ? 1L : 0L);
         effects.put("further groups", groups.size() - 1L);
         effects.put("runs with slow clocks", environment.slowdown(groups.size()) > 1 ? 1L : 0L);
         effects.put("upgraded libraries", nodes.library().upgrades());
