@@ -34,7 +34,7 @@ final class Autopilots {
         this.founders = founders;
     }
 
-    /** Call it before the nodes start. */
+    /** Gives each process that starts from now on an autopilot. */
     void install() {
         group.cluster().autopilot(peer -> () -> read(peer), this::options);
     }
@@ -72,7 +72,7 @@ final class Autopilots {
                 && members.change().isEmpty()
                 && members.voters().equals(voters)
                 && members.learners().isEmpty()
-                && voters.stream().allMatch(peer -> group.hasKeptDisk(peer, members));
+                && voters.stream().allMatch(peer -> group.disks().isKept(peer, members));
     }
 
     /** Returns whether some process says that data is lost. */

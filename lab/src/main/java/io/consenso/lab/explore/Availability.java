@@ -35,7 +35,7 @@ final class Availability {
     List<PeerId> servers() {
         Membership members = group.history().events().committed();
         return members.voters().stream()
-                .filter(peer -> !members.isWitness(peer) && group.hasKeptDisk(peer, members))
+                .filter(peer -> !members.isWitness(peer) && group.disks().isKept(peer, members))
                 .toList();
     }
 
@@ -57,15 +57,37 @@ final class Availability {
     private boolean isQuorum(Nodes nodes, Set<PeerId> voters, Membership members) {
         List<PeerId> missing = voters.stream()
                 .filter(peer -> !nodes.contains(peer)
-                        || !group.hasKeptDisk(peer, members)
+                        || !group.disks().isKept(peer, members)
                         || group.isDamaged(peer)
-                        || !hasJoined(peer, nodes))
+                        || !hasJoined(peer, nodes)
+                        || !isNamed(peer, nodes))
                 .toList();
         // With a witness, one disk may hold the only copy of a command, but only after an earlier fault.
         boolean mayLackData = voters.stream().anyMatch(members::isWitness)
                 && explored.faults().size() > 1
                 && !missing.stream().allMatch(members::isWitness);
-        return 2 * missing.size() < voters.size() && !mayLackData;
+        int quorum = explored.subject().script().start().hasFixedQuorums()
+                ? Math.max(Start.ELECTION_QUORUM, Start.WRITE_QUORUM)
+                : voters.size() / 2 + 1;
+        return voters.size() - missing.size() >= quorum && !mayLackData;
+    }
+
+    /** A founder that was left out has a vote only for the replicas that know the entry with its storage. */
+    private boolean isNamed(PeerId peer, Nodes reachable) {
+        History history = group.history();
+        return !explored.subject().script().start().late().contains(peer)
+                || !history.counted().isFormed()
+                || history.counted()
+                        .of(peer, Membership.of(history.founders().peers()))
+                        .isPresent()
+                || reachable.peers().stream()
+                        .filter(other -> !group.cluster().isWitness(other))
+                        .flatMap(other -> group.cluster().replica(other).stream()
+                                .map(replica -> replica.status().membership())
+                                .filter(members ->
+                                        members.contains(other) && group.disks().isKept(other, members)))
+                        .anyMatch(members ->
+                                members.contains(peer) && members.member(peer).storageId() != 0);
     }
 
     /** A founder takes part only after it has reached all other founders. */
@@ -73,6 +95,8 @@ final class Availability {
         History history = group.history();
         return !history.founders().contains(peer)
                 || history.events().progress(peer).isPresent()
-                || history.founders().without(reachable).isEmpty();
+                || history.founders()
+                        .without(reachable.without(group.disks().rejoined()))
+                        .isEmpty();
     }
 }

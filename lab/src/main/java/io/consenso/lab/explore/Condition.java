@@ -31,6 +31,14 @@ record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         RESTART(false),
         /** The replica starts again with an empty disk, and nobody tells it. */
         EMPTY(false),
+        /** As {@link #EMPTY}, but the replica starts with {@code join}. */
+        REJOIN(false),
+        /** As {@link #EMPTY}, but the replica starts with {@code replaceLostStorage}. */
+        CONFIRM(false),
+        /** As {@link #EMPTY}, and the operator calls {@code replaceStorage}. */
+        REPLACE(false),
+        /** The replica starts again with the disk that it had before its last one. */
+        RETURN(false),
         /** The power fails, and the replica starts again with its snapshot and its last entry damaged. */
         DAMAGE(false),
         /** The process stands still for longer than an election takes. */
@@ -43,6 +51,9 @@ record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         MUTE(true),
         /** One kind of message is lost in one direction. */
         LOSE(true);
+
+        /** The ways to lose a disk. */
+        static final List<Kind> LOSSES = List.of(EMPTY, REJOIN, CONFIRM, REPLACE);
 
         /** Whether the condition holds for whole phases. The others happen when a phase begins. */
         final boolean lasts;

@@ -53,7 +53,7 @@ final class Exploration {
     String summary() {
         return String.format(
                 Locale.ROOT,
-                "%-16s %-5s %-6s %2d phases %,9d cases for %,9d of %,d",
+                "%-29s %-5s %-6s %2d phases %,9d cases for %,9d of %,d",
                 subject.script().name(),
                 subject.protocol().word(),
                 subject.hasLeases() ? "leases" : "",
@@ -68,7 +68,7 @@ final class Exploration {
         return samples.stream()
                 .map(sample -> String.format(
                         Locale.ROOT,
-                        "  %-37s %,9d cases for %,9d of %,d (%s)",
+                        "  %-50s %,9d cases for %,9d of %,d (%s)",
                         sample.family().name(),
                         sample.run(),
                         sample.covered(),

@@ -27,7 +27,11 @@ import picocli.CommandLine.Option;
 public final class Explore implements Callable<Integer> {
     private static final Path PICTURES = Path.of("target", "simulation");
 
-    @Option(names = "--script", split = ",", description = "The scripts; all by default.")
+    @Option(
+            names = "--script",
+            split = ",",
+            description =
+                    "The scripts; by default all but the starts. 'starts' selects those, and 'late+' some of them.")
     private List<String> scripts = Script.ALL.stream().map(Script::name).toList();
 
     @Option(names = "--engine", defaultValue = Protocol.BOTH, description = "raft, paxos or both (default).")
@@ -112,10 +116,16 @@ public final class Explore implements Callable<Integer> {
             default -> throw new IllegalArgumentException("--leases is on, off or both, not '" + leases + "'");
         };
         List<Subject> subjects = new ArrayList<>();
-        for (String script : scripts) {
+        for (Script script :
+                scripts.stream().flatMap(name -> Script.allNamed(name).stream()).toList()) {
             for (Protocol protocol : Protocol.allNamed(engine)) {
-                settings.forEach(hasLeases -> subjects.add(new Subject(Script.named(script), protocol, hasLeases)));
+                if (script.runsOn(protocol)) {
+                    settings.forEach(hasLeases -> subjects.add(new Subject(script, protocol, hasLeases)));
+                }
             }
+        }
+        if (subjects.isEmpty()) {
+            throw new IllegalArgumentException("only paxos has flexible quorums");
         }
         return subjects;
     }

@@ -11,6 +11,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.DiskOptions;
 import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -28,7 +29,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -55,15 +55,21 @@ final class Group {
     private final Consumer<String> events;
     private final Consumer<Violation> violations;
     private final List<History> histories = new ArrayList<>();
-    private final Map<PeerId, Long> storageIds = new HashMap<>();
+    private final LostDisks disks;
+    private final EngineFactory<?> engine;
+    private final Map<PeerId, OlderBuild> olderBuilds = new HashMap<>();
     private final Map<PeerId, CompletableFuture<Boolean>> hanging = new TreeMap<>();
     private Nodes down = Nodes.NONE;
-    private Nodes emptied = Nodes.NONE;
+    /** The replicas that have not started yet. */
+    private Nodes absent;
+
+    private Nodes lateJoiners = Nodes.NONE;
     private Nodes damaged = Nodes.NONE;
     private Nodes upgraded = Nodes.NONE;
     private Nodes restored = Nodes.NONE;
     private byte[] backup = {};
     private @Nullable RemoteProcess remote;
+    private @Nullable CompletableFuture<Boolean> recovery;
 
     Group(Simulation simulation, Case explored, Consumer<String> events, Consumer<Violation> violations) {
         Subject subject = explored.subject();
@@ -71,12 +77,17 @@ final class Group {
         this.script = subject.script();
         this.events = events;
         this.violations = violations;
-        beginHistory(script.founders());
+        absent = script.start().late();
+        disks = new LostDisks(this, events);
+        beginHistory(script.founders(), false);
         Trace trace = simulation.trace();
-        EngineFactory<?> engine = trace.isRecording() ? TracedEngine.of(subject.engine(), trace) : subject.engine();
+        engine = trace.isRecording() ? TracedEngine.of(subject.engine(), trace) : subject.engine();
         cluster = SimulatedCluster.ofEach(simulation, engine, script.nodes().size(), this::machine)
-                .engine(peer -> history(peer).events().watch(engine))
-                .voters(peer -> history(peer).founders().peers())
+                .engine(this::watchedEngine)
+                .voters(peer -> (history(peer).isRecovered() ? firstHistory() : history(peer))
+                        .founders()
+                        .peers())
+                .formWithout(absent.peers().toArray(PeerId[]::new))
                 .joining(script.nodes().without(script.founders()).peers())
                 .witnesses(script.witnesses().peers().toArray(PeerId[]::new))
                 .options(this::options)
@@ -86,17 +97,27 @@ final class Group {
         }
         cluster.nodes().forEach(node -> node.disk().options(INSTANT));
         autopilots = new Autopilots(this, script.founders());
-        if (script.hasAutopilot()) {
+        if (script.beginsWithAutopilot()) {
             autopilots.install();
         }
     }
 
-    private void beginHistory(Nodes founders) {
+    private EngineFactory<?> watchedEngine(PeerId peer) {
+        History history = history(peer);
+        return history.events().watch(history.counted().watch(cluster, peer, engine));
+    }
+
+    private void beginHistory(Nodes founders, boolean isRecovered) {
         Membership members = Membership.of(
                 founders.peers(),
                 script.witnesses().peers().stream().filter(founders::contains).toList());
-        histories.add(
-                new History(histories.size(), founders, new Ledger(violations), new ProtocolEvents(members, events)));
+        histories.add(new History(
+                histories.size(),
+                founders,
+                isRecovered,
+                isRecovered ? history().ledger() : new Ledger(violations),
+                new ProtocolEvents(members, events),
+                new CountedStorages(what -> violations.accept(new Violation(Violation.Promise.ONE_STORAGE, what)))));
     }
 
     private LedgerMachine machine(PeerId peer) {
@@ -133,13 +154,10 @@ final class Group {
     private Storage storage(SimulatedNode node, Storage simulated) {
         PeerId peer = node.peer();
         Host host = node.host();
-        storageIds.put(peer, simulated.storageId());
-        if (restored.contains(peer) && simulated.snapshots(NAME).latest().isEmpty()) {
-            try {
-                Backup.restore(new ByteArrayInputStream(backup), simulated, NAME, peer);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        try {
+            prepare(peer, simulated);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return new ForwardingStorage(simulated) {
             @Override
@@ -151,6 +169,22 @@ final class Group {
                 super.write(batches);
             }
         };
+    }
+
+    private void prepare(PeerId peer, Storage storage) throws IOException {
+        OlderBuild older = olderBuilds.remove(peer);
+        if (older != null) {
+            older.rewrite(storage);
+        }
+        if (restored.without(disks.rejoined()).contains(peer)
+                && !history().isRecovered()
+                && storage.snapshots(NAME).latest().isEmpty()) {
+            Backup.restore(new ByteArrayInputStream(backup), storage, NAME, peer);
+        }
+    }
+
+    LostDisks disks() {
+        return disks;
     }
 
     SimulatedCluster<LedgerMachine> cluster() {
@@ -199,12 +233,6 @@ final class Group {
                 .max(Comparator.comparingLong(peer -> cluster.status(peer).epoch()));
     }
 
-    /** Returns whether a member has the disk with which this membership contains it. */
-    boolean hasKeptDisk(PeerId peer, Membership members) {
-        long listed = members.member(peer).storageId();
-        return listed == 0 ? !emptied.contains(peer) : Objects.equals(storageIds.get(peer), listed);
-    }
-
     /** Returns whether the replica has damage that it has not repaired yet. */
     boolean isDamaged(PeerId peer) {
         return damaged.contains(peer)
@@ -220,7 +248,7 @@ final class Group {
         if (damaged.contains(halted) && String.valueOf(cause.getMessage()).contains("no other member can replace")) {
             return true;
         }
-        return emptied.contains(halted)
+        return disks.emptied().contains(halted)
                 && !history(halted).equals(history())
                 && String.valueOf(cause.getMessage()).contains("all members must have the same");
     }
@@ -252,7 +280,7 @@ final class Group {
         cluster.crash(peer);
         SimulatedDisk disk = cluster.node(peer).disk();
         // A backup is restored again, not repaired.
-        if (!restored.contains(peer)) {
+        if (!restored.contains(peer) || history().isRecovered()) {
             damaged = damaged.with(Nodes.of(peer));
             disk.damageEntryRepairably(NAME, disk.lastIndex());
             disk.damageSnapshotDescription(NAME);
@@ -260,12 +288,38 @@ final class Group {
         startUnlessDown(peer);
     }
 
-    void empty(PeerId peer) {
-        cluster.crash(peer);
-        cluster.node(peer).disk().wipe();
-        storageIds.remove(peer);
-        emptied = emptied.with(Nodes.of(peer));
-        startUnlessDown(peer);
+    /** Starts all replicas but the late founders. */
+    void start() {
+        absent.peers().forEach(cluster::crash);
+        script.nodes()
+                .without(absent)
+                .peers()
+                .forEach(peer -> cluster.node(peer).start());
+    }
+
+    void startLate(boolean joins) {
+        Nodes late = script.start().late();
+        absent = absent.without(late);
+        cluster.formWithout();
+        lateJoiners = joins ? late : Nodes.NONE;
+        updateJoining();
+        late.peers().forEach(this::startUnlessDown);
+    }
+
+    void updateJoining() {
+        cluster.joining(script.nodes()
+                .without(script.founders())
+                .with(disks.rejoined())
+                .with(lateJoiners)
+                .peers());
+    }
+
+    void rewrite(OlderBuild build) {
+        if (build == OlderBuild.FORMAT_1) {
+            history().events().forgetReplicas();
+        }
+        script.founders().peers().forEach(peer -> olderBuilds.put(peer, build));
+        cluster.peers().forEach(this::restart);
     }
 
     /** Restarts a replica with the newer build, unless it has that build. */
@@ -283,16 +337,40 @@ final class Group {
 
     /** Replaces the disk of a replica by the backup, and starts it as the only founder of a new history. */
     void restore(PeerId peer) {
-        empty(peer);
-        emptied = emptied.without(Nodes.of(peer));
+        cluster.loseDisk(peer);
+        continueWith(peer, false);
+    }
+
+    /** Stops all replicas, makes this one the only member of a new history, and starts all again. Does so only once. */
+    CompletableFuture<Boolean> recover(PeerId peer) {
+        if (recovery == null) {
+            cluster.peers().forEach(cluster::crash);
+            recovery = RecoveryTool.run(cluster, peer, engine).thenApply(report -> {
+                continueWith(peer, true);
+                cluster.peers().forEach(this::startUnlessDown);
+                return true;
+            });
+        }
+        return recovery;
+    }
+
+    private void continueWith(PeerId peer, boolean isRecovered) {
+        disks.forget(peer);
+        updateJoining();
         restored = Nodes.of(peer);
-        beginHistory(restored);
+
+        beginHistory(restored, isRecovered);
+        restart(peer);
         // The replicas that wait to be added get state machines of the new history.
         script.nodes().without(script.founders()).peers().forEach(this::restart);
     }
 
     private void startUnlessDown(PeerId peer) {
-        if (!down.contains(peer) && !cluster.node(peer).isUp()) {
+        if (firstHistory().events().hasCommitted()) {
+            // With this option, empty founders could form a second group.
+            cluster.formWithout();
+        }
+        if (!down.with(absent).contains(peer) && !cluster.node(peer).isUp()) {
             cluster.restart(peer);
         }
     }

@@ -2,9 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.testkit.simulation.CountedStorages;
+
 /**
- * What is known about one group from its formation on. A restored backup begins another history.
+ * What is known about one group from its formation on. A restore or a recovery begins another history.
  *
  * @param number counted from 0
+ * @param isRecovered whether it continues the log of the history before
  */
-record History(int number, Nodes founders, Ledger ledger, ProtocolEvents events) {}
+record History(
+        int number,
+        Nodes founders,
+        boolean isRecovered,
+        Ledger ledger,
+        ProtocolEvents events,
+        CountedStorages counted) {}

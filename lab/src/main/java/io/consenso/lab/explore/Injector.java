@@ -78,7 +78,10 @@ final class Injector {
     private void changeReplicas(List<Condition> now) {
         group.keepDown(hit(now, Condition.Kind.DOWN));
         hit(now, Condition.Kind.RESTART).peers().forEach(group::restart);
-        hit(now, Condition.Kind.EMPTY).peers().forEach(group::empty);
+        for (Condition.Kind loss : Condition.Kind.LOSSES) {
+            hit(now, loss).peers().forEach(peer -> group.disks().lose(peer, loss));
+        }
+        hit(now, Condition.Kind.RETURN).peers().forEach(group.disks()::bringBack);
         hit(now, Condition.Kind.DAMAGE).peers().forEach(group::damage);
         group.hang(hit(now, Condition.Kind.HANG));
         for (PeerId peer : hit(now, Condition.Kind.COMPACT).peers()) {

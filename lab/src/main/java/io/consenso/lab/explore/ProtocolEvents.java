@@ -57,6 +57,11 @@ final class ProtocolEvents {
         return Optional.ofNullable(latest.get(peer));
     }
 
+    /** Treats all replicas as if they had never had an engine, because they must form the group again. */
+    void forgetReplicas() {
+        latest.clear();
+    }
+
     /** Reports an event unless it was reported before. */
     void once(String event) {
         if (reported.add(event)) {
@@ -82,6 +87,8 @@ final class ProtocolEvents {
         List<String> found = new ArrayList<>(0);
         if (before != null) {
             compare(peer, before, now, found);
+        } else if (latest.size() == 1 && committed.voters().size() > 1) {
+            found.add("founded");
         }
         if (now.role() == Role.LEADER) {
             ready.persist().entries().forEach(entry -> appended(entry, found));

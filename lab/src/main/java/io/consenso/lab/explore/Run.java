@@ -6,11 +6,11 @@ import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
 
 import io.consenso.Bytes;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.testkit.simulation.FrameFilter;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedNetwork;
-import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.SimulationFailure;
 import io.consenso.testkit.trace.FrameLabels;
@@ -36,6 +36,9 @@ final class Run {
     private static final LinkOptions DISTANT =
             LinkOptions.reliable().withDelay(Duration.ofMillis(3), Duration.ofNanos(100_000));
 
+    /** Replicas that answer each other without end would keep a case running for hours. */
+    private static final long FRAMES_PER_SECOND_MAX = 20_000;
+
     private final Case explored;
     private final Script script;
     private final Simulation simulation;
@@ -49,6 +52,8 @@ final class Run {
     private final @Nullable Consumer<Condition> messages;
     private Optional<Violation> violation = Optional.empty();
     private boolean isCounting;
+    private long second;
+    private long framesInSecond;
 
     /**
      * The result of a case.
@@ -118,12 +123,12 @@ final class Run {
             }
         }
         network.filter(this::decide);
-        group.cluster().nodes().forEach(SimulatedNode::start);
+        group.start();
         if (!script.has(Step.Form.class)) {
             Step handOver = new Step.HandOver(Nodes.peer(1));
             Step reach = new Step.Reach(script.founders());
             Operator founder = new Operator(
-                    group, script.hasAutopilot() ? List.of(reach, handOver) : List.of(handOver), event -> {});
+                    group, script.beginsWithAutopilot() ? List.of(reach, handOver) : List.of(handOver), event -> {});
             founder.start();
             require(Violation.Promise.RECOVERY, "n1 does not become the leader", founder::isDone);
             clients.writeEverywhere();
@@ -131,6 +136,9 @@ final class Run {
                     Violation.Promise.RECOVERY,
                     "the new group does not serve",
                     () -> clients.isServedBy(Nodes.peer(1)));
+            Operator preparer = new Operator(group, script.start().preparation(), event -> {});
+            preparer.start();
+            require(Violation.Promise.RECOVERY, "the preparation does not complete", preparer::isDone);
         }
     }
 
@@ -163,13 +171,15 @@ final class Run {
         }
         if (script.hasAutopilot()) {
             awaitAutopilots();
-        } else if (explored.hitBy(Condition.Kind.EMPTY).isEmpty()) {
+        } else if (Condition.Kind.LOSSES.stream()
+                .allMatch(loss -> explored.hitBy(loss).isEmpty())) {
             await(operator::isDone, LIMIT);
             if (!operator.isDone() && !lacksDamagedVoter()) {
                 fail(Violation.Promise.RECOVERY, operator.step() + " does not complete");
             }
         } else {
             await(() -> false, Phases.SILENCE);
+            awaitReplacements();
         }
         clients.mark();
         clients.writeEverywhere();
@@ -185,16 +195,39 @@ final class Run {
         }
     }
 
+    /** A group that serves, and is not within another change, replaces each disk that the operator has confirmed. */
+    private void awaitReplacements() {
+        BooleanSupplier isOver = () -> {
+            Membership members = group.history().events().committed();
+            return members.change().isPresent()
+                    || !availability.isPromised(List.of())
+                    || group.disks().confirmed().peers().stream()
+                            .filter(peer ->
+                                    members.isVoter(peer) && group.history(peer).equals(group.history()))
+                            .allMatch(peer -> group.disks().isKept(peer, members));
+        };
+        if (!poll(isOver)) {
+            fail(
+                    Violation.Promise.RECOVERY,
+                    "the lost disks of " + group.disks().confirmed() + " are not replaced");
+        }
+    }
+
+    /** Waits for a condition that is too expensive to evaluate after each event. Returns whether it holds. */
+    private boolean poll(BooleanSupplier condition) {
+        long end = simulation.now() + LIMIT.toNanos();
+        do {
+            await(() -> false, Autopilots.INTERVAL);
+        } while (violation.isEmpty() && !condition.getAsBoolean() && simulation.now() < end);
+        return condition.getAsBoolean();
+    }
+
     /** The autopilots also replace empty disks. If they cannot, they say why. */
     private void awaitAutopilots() {
         Autopilots autopilots = group.autopilots();
         BooleanSupplier isOver = () -> (operator.isDone() && autopilots.haveReached(script.goal()))
                 || (autopilots.tellOfLoss() && !availability.isPromised(List.of()));
-        long end = simulation.now() + LIMIT.toNanos();
-        do {
-            await(() -> false, Autopilots.INTERVAL);
-        } while (violation.isEmpty() && !isOver.getAsBoolean() && simulation.now() < end);
-        if (!isOver.getAsBoolean()) {
+        if (!poll(isOver)) {
             fail(Violation.Promise.RECOVERY, "the autopilots neither reach " + script.goal() + " nor lack a majority");
         } else if (!availability.isPromised(List.of())) {
             // Long enough for a second group, which the clients would notice.
@@ -267,6 +300,7 @@ final class Run {
     }
 
     private FrameFilter.Verdict decide(PeerId from, PeerId to, String name, Bytes frame) {
+        countFrame();
         boolean isOfGroup = name.equals(Group.NAME);
         if (!isCounting || !(isOfGroup || name.equals(Autopilots.CHANNEL))) {
             return FrameFilter.Verdict.DELIVER;
@@ -280,6 +314,15 @@ final class Run {
                     Condition.Kind.LOSE, Nodes.of(from), Nodes.of(to), Injector.kindOf(labels, name, frame)));
         }
         return injector.loses(from, to, name, frame) ? FrameFilter.Verdict.DROP : FrameFilter.Verdict.DELIVER;
+    }
+
+    private void countFrame() {
+        long now = simulation.now() / Duration.ofSeconds(1).toNanos();
+        framesInSecond = now == second ? framesInSecond + 1 : 1;
+        second = now;
+        if (framesInSecond == FRAMES_PER_SECOND_MAX) {
+            violate(new Violation(Violation.Promise.TRAFFIC, framesInSecond + " frames within a second"));
+        }
     }
 
     private void onEvent(String event) {

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 
 /**
  * Visits the cases of a family in an order that the seed determines, each once. Of symmetric cases, it returns only
- * one. It leaves out those in which all founders lose their disks and form the group again.
+ * one.
  */
 final class Sample {
     private static final int MIXING_ROUNDS = 4;
@@ -55,7 +55,7 @@ final class Sample {
             SplittableRandom random = new SplittableRandom(key + number);
             int seed = random.nextInt(1000) + (random.nextInt(CASES_PER_FEATURED) == 0 ? Case.FEATURED : 0);
             Case next = new Case(subject, seed, faults);
-            if (weight > 0 && !subject.script().isFormedAgainBy(next.hitBy(Condition.Kind.EMPTY))) {
+            if (weight > 0) {
                 run++;
                 covered += weight;
                 return Optional.of(next);

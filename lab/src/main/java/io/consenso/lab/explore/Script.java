@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.examples.Protocol;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What an operator does with a group. Unless the script forms the group, n1 leads when it begins.
@@ -10,7 +12,8 @@ import java.util.List;
  * @param nodes all nodes; those that are not founders wait until they are added
  * @param alike the sets of nodes that the script does not tell apart
  */
-record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<Nodes> alike, List<Step> steps) {
+record Script(
+        String name, Nodes nodes, Nodes founders, Nodes witnesses, List<Nodes> alike, Start start, List<Step> steps) {
     private static final Nodes THREE = Nodes.first(3);
 
     static final List<Script> ALL = List.of(
@@ -45,17 +48,30 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
                     new Step.Want(Nodes.of(1, 2, 4), Nodes.first(4)),
                     new Step.Reach(Nodes.of(1, 2, 4))));
 
+    /** Each way to start with each first change. */
+    static final List<Script> STARTS = Starts.all();
+
+    /** As {@link #named}, but "starts" selects all {@link #STARTS}, and a name that ends with + those that begin so. */
+    static List<Script> allNamed(String name) {
+        List<Script> crossed = STARTS.stream()
+                .filter(script -> name.equals("starts") || (name.endsWith("+") && script.name.startsWith(name)))
+                .toList();
+        return crossed.isEmpty() ? List.of(named(name)) : crossed;
+    }
+
     /** Throws {@link IllegalArgumentException}, which lists the valid names. */
     static Script named(String name) {
-        return ALL.stream()
+        return Stream.concat(ALL.stream(), STARTS.stream())
                 .filter(script -> script.name.equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is not one of the scripts "
-                        + ALL.stream().map(Script::name).toList()));
+                        + ALL.stream().map(Script::name).toList()
+                        + ", and no start such as late-join+replace+witness"));
     }
 
     private static Script of(String name, int nodes, int founders, Step... steps) {
-        return new Script(name, Nodes.first(nodes), Nodes.first(founders), Nodes.NONE, List.of(), List.of(steps));
+        return new Script(
+                name, Nodes.first(nodes), Nodes.first(founders), Nodes.NONE, List.of(), Start.USUAL, List.of(steps));
     }
 
     /** Returns a script in which all autopilots get this list. They take its nodes in the order of their names. */
@@ -72,15 +88,23 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
     }
 
     private Script alike(Nodes... sets) {
-        return new Script(name, nodes, founders, witnesses, List.of(sets), steps);
+        return new Script(name, nodes, founders, witnesses, List.of(sets), start, steps);
     }
 
     private Script witness(int number) {
-        return new Script(name, nodes, founders, Nodes.of(number), alike, steps);
+        return new Script(name, nodes, founders, Nodes.of(number), alike, start, steps);
     }
 
     boolean has(Class<? extends Step> kind) {
-        return steps.stream().anyMatch(kind::isInstance);
+        return Stream.concat(start.preparation().stream(), steps.stream()).anyMatch(kind::isInstance);
+    }
+
+    boolean runsOn(Protocol protocol) {
+        return protocol == Protocol.PAXOS || !start.hasFixedQuorums();
+    }
+
+    boolean beginsWithAutopilot() {
+        return hasAutopilot() && !has(Step.Pilot.class);
     }
 
     boolean hasAutopilot() {
@@ -90,21 +114,5 @@ record Script(String name, Nodes nodes, Nodes founders, Nodes witnesses, List<No
     /** Returns the voters that the autopilots must reach in the end. */
     Nodes goal() {
         return ((Step.Reach) steps.get(steps.size() - 1)).voters();
-    }
-
-    /**
-     * Returns whether these empty disks include all founders of a group. Founders that all start empty cannot know of
-     * the earlier group, so they form a new one, unless they have an autopilot.
-     */
-    boolean isFormedAgainBy(Nodes emptied) {
-        Nodes lost = emptied;
-        for (Step step : steps) {
-            if (step instanceof Step.Restore restore && emptied.contains(restore.peer())) {
-                return true;
-            } else if (step instanceof Step.LoseDisk loss) {
-                lost = lost.with(Nodes.of(loss.peer()));
-            }
-        }
-        return !hasAutopilot() && founders.without(lost).isEmpty();
     }
 }

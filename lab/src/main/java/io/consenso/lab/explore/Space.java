@@ -24,7 +24,10 @@ final class Space {
             "leader-cut",
             "leader-mute",
             "leader-stall",
-            "outage");
+            "outage",
+            "lost-disk",
+            "split-disk",
+            "returning-disk");
 
     /** After the script, phases end at acknowledged commands. */
     private static final int PHASES_AFTER_SCRIPT = 2;
@@ -109,6 +112,9 @@ final class Space {
             case "outage" ->
                 Family.union(
                         name, IntStream.range(1, phases).mapToObj(this::outage).toList());
+            case "lost-disk" -> new DiskFamilies(nodes, phases, all).lost(name);
+            case "split-disk" -> new DiskFamilies(nodes, phases, all).split(name);
+            case "returning-disk" -> new DiskFamilies(nodes, phases, all).returning(name);
             default -> throw new IllegalArgumentException("'" + name + "' is not one of the families " + FAMILIES);
         };
     }

@@ -48,6 +48,10 @@ interface Step {
         });
     }
 
+    private static Membership withVoter(Group group, Membership members, PeerId peer) {
+        return group.cluster().isWitness(peer) ? members.withWitness(peer, "") : members.withVoter(peer, "");
+    }
+
     /** Waits until the founders, which have just started, have a leader. */
     record Form() implements Step {
         @Override
@@ -63,8 +67,7 @@ interface Step {
             return whenSettled(group, (replica, now) -> {
                 Membership wanted = now;
                 for (PeerId peer : added.peers()) {
-                    wanted =
-                            group.cluster().isWitness(peer) ? wanted.withWitness(peer, "") : wanted.withVoter(peer, "");
+                    wanted = withVoter(group, wanted, peer);
                 }
                 for (PeerId peer : removed.peers()) {
                     wanted = wanted.without(peer);
@@ -116,10 +119,73 @@ interface Step {
         }
     }
 
+    /** Hands over to a replica, unless it has lost a disk. */
+    record Lead(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return group.disks().emptied().contains(peer) ? done(true) : new HandOver(peer).attempt(group);
+        }
+    }
+
+    /** Starts the founders that the others have left out, as founders or as processes that join. */
+    record StartLate(boolean joins) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.startLate(joins);
+            return done(true);
+        }
+    }
+
+    /** Waits until a replica answers a query, unless it has lost a disk. */
+    record Serve(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return group.disks().emptied().contains(peer)
+                    ? done(true)
+                    : group.cluster()
+                            .query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE)
+                            .thenApply(answer -> true);
+        }
+    }
+
+    /** Gives each process that starts from now on an autopilot. */
+    record Pilot() implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.autopilots().install();
+            return done(true);
+        }
+    }
+
+    record Restart(Nodes nodes) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            nodes.peers().forEach(group::restart);
+            return done(true);
+        }
+    }
+
+    /** Restarts all replicas with the hard state that an older build has written. */
+    record Rewrite(OlderBuild build) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            group.rewrite(build);
+            return done(true);
+        }
+    }
+
+    /** Stops the group and continues it with one replica. The other members then start again. */
+    record Recover(PeerId peer) implements Step {
+        @Override
+        public CompletableFuture<Boolean> attempt(Group group) {
+            return group.recover(peer);
+        }
+    }
+
     record LoseDisk(PeerId peer) implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            group.empty(peer);
+            group.disks().lose(peer, Condition.Kind.EMPTY);
             return done(true);
         }
     }
@@ -128,14 +194,28 @@ interface Step {
     record ReplaceDisk(PeerId peer) implements Step {
         @Override
         public CompletableFuture<Boolean> attempt(Group group) {
-            return whenSettled(group, (replica, now) -> {
-                if (!now.contains(peer)) {
-                    return replica.changeMembership(now.withVoter(peer, "")).thenApply(changed -> true);
-                }
-                return group.hasKeptDisk(peer, now)
-                        ? done(true)
-                        : replica.replaceStorage(peer).thenApply(changed -> true);
-            });
+            boolean hasOtherDisk = group.leader()
+                    .map(leader -> group.cluster().status(leader).membership())
+                    .filter(now -> now.contains(peer) && !group.disks().isKept(peer, now))
+                    .isPresent();
+            // An operator does not wait for the end of another change.
+            return hasOtherDisk
+                    ? onLeader(group, this::replaceStorage)
+                    : whenSettled(
+                            group,
+                            (replica, now) -> now.contains(peer)
+                                    ? done(true)
+                                    : replica.changeMembership(withVoter(group, now, peer))
+                                            .thenApply(changed -> true));
+        }
+
+        private CompletableFuture<Boolean> replaceStorage(Replica leader) {
+            try {
+                return leader.replaceStorage(peer).thenApply(changed -> true);
+            } catch (IllegalArgumentException e) {
+                // The group cannot do without this member now.
+                return done(false);
+            }
         }
     }
 

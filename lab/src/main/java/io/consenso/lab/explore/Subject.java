@@ -32,6 +32,9 @@ record Subject(Script script, Protocol protocol, boolean hasLeases) {
                         .electionTimeout(ELECTION_TIMEOUT)
                         .heartbeatInterval(HEARTBEAT_INTERVAL)
                         .slotsMax(SLOTS_MAX);
+                if (script.start().hasFixedQuorums()) {
+                    options.quorums(Start.ELECTION_QUORUM, Start.WRITE_QUORUM);
+                }
                 yield Paxos.engine((hasLeases ? options.leaseReads(DRIFT) : options).build());
             }
         };

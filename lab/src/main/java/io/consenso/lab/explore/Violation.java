@@ -10,6 +10,8 @@ record Violation(Promise promise, String details) {
         /** All replicas apply the same commands in the same order, so none that was acknowledged is lost. */
         DURABILITY,
         LINEARIZABILITY,
+        /** All replicas count the same storage for one name and membership. */
+        ONE_STORAGE,
         EXACTLY_ONCE,
         /** A client never continues with a restored backup as if nothing had happened. */
         ONE_HISTORY,
@@ -18,6 +20,8 @@ record Violation(Promise promise, String details) {
         /** A subscriber gets every event once and in order. */
         FEED,
         NO_HALT,
+        /** The number of frames per second is bounded. */
+        TRAFFIC,
         /** The group serves while faults leave a connected majority. */
         AVAILABILITY,
         /** The group serves, and completes the script, after the faults have ended. */

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -60,6 +61,53 @@ class ExploreTest {
                         assertThat(String.join("\n", outcome.phases())).contains(EVENTS.get(script.name()));
                     }
                 }));
+    }
+
+    /** Each way to start, with another first change and kind of voters. */
+    @TestFactory
+    Stream<DynamicTest> eachWayToStartCompletes() {
+        return complete(Stream.of(
+                        "voters+replace+flexible",
+                        "late+grow",
+                        "late-join+shrink+witness",
+                        "late-auto+stay",
+                        "late-removed+replace",
+                        "join+stay+witness",
+                        "auto+shrink",
+                        "restore+stay",
+                        "recover+shrink",
+                        "migrate+replace",
+                        "upgrade+grow+witness")
+                .map(Script::named));
+    }
+
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> eachStartCompletesWithEachFirstChange() {
+        return complete(Script.STARTS.stream());
+    }
+
+    private static Stream<DynamicTest> complete(Stream<Script> scripts) {
+        return scripts.map(script -> DynamicTest.dynamicTest(
+                script.name(),
+                () -> Stream.of(Protocol.values())
+                        .filter(script::runsOn)
+                        .forEach(protocol -> assertThat(Run.of(Case.parse(new Subject(script, protocol, false), 0, ""))
+                                        .violation())
+                                .isEmpty())));
+    }
+
+    @Test
+    void eachWayToReplaceADiskEndsWithItsVote() {
+        Subject subject = new Subject(Script.named("hand-over"), Protocol.RAFT, false);
+        for (String loss : List.of("confirm:n3@1", "replace:n3@1")) {
+            Run.Outcome outcome = Run.of(Case.parse(subject, 0, loss + " late:n2@0-"));
+
+            assertThat(outcome.violation()).isEmpty();
+            assertThat(String.join("\n", outcome.phases()))
+                    .as(loss)
+                    .containsSubsequence("[n1, n2] committed", "[n1, n2, n3] committed");
+        }
     }
 
     @TestFactory

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.consenso.examples.Protocol;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -78,17 +79,34 @@ class SpaceTest {
     }
 
     @Test
-    void theCaseInWhichAllFoundersLoseTheirDisksIsLeftOut() {
+    void allFoundersMayLoseTheirDisks() {
         Sample triples = sample(Family.choose("", each("empty:?@0"), 3), 1);
+
         assertThat(all(triples))
-                .noneMatch(found -> found.hitBy(Condition.Kind.EMPTY).equals(Nodes.first(3)));
-        assertThat(triples.covered()).isEqualTo(9);
+                .filteredOn(found -> found.hitBy(Condition.Kind.EMPTY).equals(Nodes.first(3)))
+                .singleElement()
+                .satisfies(found -> assertThat(Run.of(found).violation()).isEmpty());
+        assertThat(triples.covered()).isEqualTo(10);
     }
 
     @Test
-    void withAnAutopilotAllFoundersMayLoseTheirDisks() {
-        assertThat(Script.named("auto-grow-3-5").isFormedAgainBy(Nodes.first(5)))
-                .isFalse();
+    void theFamiliesOfDisksHaveTheCasesThatNeedManyFaults() {
+        Subject subject = new Subject(Script.named("replace-follower"), Protocol.RAFT, false);
+        Space space = new Space(subject);
+        Map.of(
+                        "lost-disk", "down:n2@0-6 lose:Append:n1/n2,n4@4- rejoin:n3@6 down:n1@9-",
+                        "split-disk", "cut:n3/n4@0-10 cut:n2,n3/n1,n4@5-11 replace:n3@10 down:n2@11-",
+                        "returning-disk", "confirm:n3@2 down:n2@2-9 return:n3@9")
+                .forEach((name, text) -> {
+                    Family family = space.family(name);
+                    Set<Fault> wanted = Set.copyOf(Case.parse(subject, 0, text).faults());
+                    assertThat(LongStream.range(0, family.size())
+                                    .mapToObj(family.faults())
+                                    .map(Set::copyOf)
+                                    .anyMatch(wanted::equals))
+                            .as(name)
+                            .isTrue();
+                });
     }
 
     @Test
