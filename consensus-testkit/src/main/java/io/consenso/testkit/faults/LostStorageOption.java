@@ -3,17 +3,25 @@
 package io.consenso.testkit.faults;
 
 import io.consenso.PeerId;
+import io.consenso.Status;
+import io.consenso.Version;
 import io.consenso.testkit.simulation.CountedStorages;
 import io.consenso.testkit.simulation.MembershipOperator;
 import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Follows the disks of one group that are replaced with the option {@code replaceLostStorage}. */
 final class LostStorageOption {
     private final SimulatedCluster<?> cluster;
     private final Set<PeerId> damaged = new HashSet<>();
+
+    /** The version that the group had when each new disk was last started by the operator. */
+    private final Map<PeerId, Version> startedAt = new HashMap<>();
 
     LostStorageOption(SimulatedCluster<?> cluster) {
         this.cluster = cluster;
@@ -43,8 +51,22 @@ final class LostStorageOption {
                 .isPresent();
         if (counts) {
             damaged.remove(peer);
+            startedAt.remove(peer);
+        } else {
+            cluster.leader().map(cluster::status).ifPresent(leader -> upgradeIfLeftBehind(peer, leader));
         }
         return counts;
+    }
+
+    /** The version of the group can rise while the node is removed. Its next process has the newest build. */
+    private void upgradeIfLeftBehind(PeerId peer, Status leader) {
+        Version before = startedAt.computeIfAbsent(peer, unused -> leader.version());
+        SimulatedNode node = cluster.node(peer);
+        if (!before.equals(leader.version()) && !leader.membership().contains(peer) && node.isUp()) {
+            startedAt.put(peer, leader.version());
+            node.kill();
+            node.restart();
+        }
     }
 
     /** Returns whether no disk is damaged or being replaced. */
