@@ -32,8 +32,18 @@ interface Step {
     private static CompletableFuture<Boolean> onLeader(
             Group group, Function<Replica, CompletableFuture<Boolean>> action) {
         return group.leader()
-                .map(leader -> group.cluster().call(leader, action))
+                .map(leader -> group.cluster().call(leader, replica -> unlessRefused(action, replica)))
                 .orElseGet(() -> done(false));
+    }
+
+    /** The replacement of a disk can leave members that cannot do without the one that a step removes. */
+    private static CompletableFuture<Boolean> unlessRefused(
+            Function<Replica, CompletableFuture<Boolean>> action, Replica leader) {
+        try {
+            return action.apply(leader);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Runs the action on the leader when no change of the members is in progress. */
@@ -200,22 +210,13 @@ interface Step {
                     .isPresent();
             // An operator does not wait for the end of another change.
             return hasOtherDisk
-                    ? onLeader(group, this::replaceStorage)
+                    ? onLeader(group, replica -> replica.replaceStorage(peer).thenApply(changed -> true))
                     : whenSettled(
                             group,
                             (replica, now) -> now.contains(peer)
                                     ? done(true)
                                     : replica.changeMembership(withVoter(group, now, peer))
                                             .thenApply(changed -> true));
-        }
-
-        private CompletableFuture<Boolean> replaceStorage(Replica leader) {
-            try {
-                return leader.replaceStorage(peer).thenApply(changed -> true);
-            } catch (IllegalArgumentException e) {
-                // The group cannot do without this member now.
-                return done(false);
-            }
         }
     }
 
