@@ -102,7 +102,7 @@ final class LostDisks {
         if (history.isRecovered() || history.events().hasCommitted()) {
             return false;
         }
-        if (history.counted().isFormed()) {
+        if (history.counted().isFormed() || history.founders().size() == 1) {
             history.counted().forget();
             history.events().forgetReplicas();
             history.founders().peers().forEach(former::remove);
