@@ -149,7 +149,7 @@ final class ReplicaGroups implements FaultTarget {
             first.replaceDisk(peer);
         } else if (leavesFirst(peer)) {
             endFormation();
-joinWithEmptyDisk(peer);
+            joinWithEmptyDisk(peer);
         } else {
             loseDisk(peer);
         }
@@ -159,15 +159,19 @@ joinWithEmptyDisk(peer);
     @Override
     public void loseDisk(PeerId peer) {
         if (!operators.isEmpty()) {
-            endFormation(); }
-if (isFormed() && !operators.stream().allMatch(MembershipOperator::areAllFounders)) {
-    // The founders may be a minority by now. If all of them are empty, they form a second group.
-    joinWithEmptyDisk(peer);
-} else { first.loseDisk(peer); } }
+            endFormation();
+        }
+        if (isFormed() && !operators.stream().allMatch(MembershipOperator::areAllFounders)) {
+            // The founders may be a minority by now. If all of them are empty, they form a second group.
+            joinWithEmptyDisk(peer);
+        } else {
+            first.loseDisk(peer);
+        }
+    }
 
-private void joinWithEmptyDisk(PeerId peer) {
-    (operators.get(0).areAllFounders() ? List.of(first) : groups).forEach(group -> group.joinWithEmptyDisk(peer));
-}
+    private void joinWithEmptyDisk(PeerId peer) {
+        (operators.get(0).areAllFounders() ? List.of(first) : groups).forEach(group -> group.joinWithEmptyDisk(peer));
+    }
 
     /** The operator removes {@code formWithout} from the settings when the group is formed. */
     private void endFormation() {

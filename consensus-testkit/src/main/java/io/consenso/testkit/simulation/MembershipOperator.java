@@ -70,10 +70,15 @@ public final class MembershipOperator {
     public MembershipOperator(SimulatedCluster<?> cluster) {
         this.cluster = cluster;
         possible = new PossibleVoters(cluster.founders());
-        if (!areAllFounders()) { watch(); } }
+        if (!areAllFounders()) {
+            watch();
+        }
+    }
 
-/** Returns whether the group is founded by all nodes. */
-public boolean areAllFounders() { return cluster.founders().containsAll(cluster.peers()); }
+    /** Returns whether the group is founded by all nodes. */
+    public boolean areAllFounders() {
+        return cluster.founders().containsAll(cluster.peers());
+    }
 
     /** Returns whether these nodes form both quorums of all nodes, and whether the settings of the engine fit them alone. */
     public static boolean mayContinueAlone(SimulatedCluster<?> cluster, List<PeerId> nodes) {

@@ -22,7 +22,11 @@ final class Availability {
      * set of voters that may decide. Only voters that have kept their disks count, and damaged ones after their repair.
      */
     boolean isPromised(List<Condition> holding) {
-        Nodes running = explored.subject().script().nodes().without(Injector.hit(holding, Condition.Kind.DOWN));
+        Nodes running = explored.subject()
+                .script()
+                .nodes()
+                .without(Injector.hit(holding, Condition.Kind.DOWN))
+                .without(group.unmigrated());
         Nodes writing = running.without(Injector.hit(holding, Condition.Kind.HANG));
         return writing.subsets().stream().anyMatch(nodes -> isConnected(nodes, holding) && decides(nodes));
     }
@@ -36,6 +40,7 @@ final class Availability {
         Membership members = group.history().events().committed();
         return members.voters().stream()
                 .filter(peer -> !members.isWitness(peer) && group.disks().isKept(peer, members))
+                .filter(peer -> !group.unmigrated().contains(peer))
                 .toList();
     }
 

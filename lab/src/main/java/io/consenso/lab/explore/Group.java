@@ -233,6 +233,14 @@ final class Group {
                 .max(Comparator.comparingLong(peer -> cluster.status(peer).epoch()));
     }
 
+    /** Returns the replicas that refuse to start, because their directory of format 1 was damaged before its migration. */
+    Nodes unmigrated() {
+        return damaged.each().stream()
+                .filter(node -> node.peers().stream()
+                        .allMatch(peer -> cluster.isHalted(peer) && !CountedStorages.isInGroup(cluster, peer)))
+                .reduce(Nodes.NONE, Nodes::with);
+    }
+
     /** Returns whether the replica has damage that it has not repaired yet. */
     boolean isDamaged(PeerId peer) {
         return damaged.contains(peer)

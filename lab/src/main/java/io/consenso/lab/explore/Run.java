@@ -174,7 +174,7 @@ final class Run {
         } else if (Condition.Kind.LOSSES.stream()
                 .allMatch(loss -> explored.hitBy(loss).isEmpty())) {
             await(operator::isDone, LIMIT);
-            if (!operator.isDone() && !lacksDamagedVoter()) {
+            if (!operator.isDone() && !lacksDamagedVoter() && group.unmigrated().isEmpty()) {
                 fail(Violation.Promise.RECOVERY, operator.step() + " does not complete");
             }
         } else {
