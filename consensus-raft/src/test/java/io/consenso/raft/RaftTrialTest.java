@@ -28,7 +28,7 @@ final class RaftTrialTest extends TrialContract {
      * only n1 and n2 have would be lost.
      */
     @Test
-    void aDiskThatIsLostTwiceIsReplacedOnlyAfterTheOthersHaveCaughtUp() {
+    void aDiskThatIsLostTwiceLosesNoCommandWhileAnotherMemberLags() {
         FaultSchedule schedule = FaultSchedule.parse(
                 "0.216403s crash n3 0.005s; 11.731242s rot-entry n1 0.497788s =745;"
                         + " 16.009008s star n1 1.225671s; 16.253108s rot-entry n1 0.450045s =255; 16.878439s crash n2 3.122561s");

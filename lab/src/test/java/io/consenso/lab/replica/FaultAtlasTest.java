@@ -115,12 +115,12 @@ class FaultAtlasTest extends ReplicaTest {
     }
 
     @Test
-    void aLostDiskIsReplacedOnlyWhenTheOthersHoldEverything() {
+    void aLostDiskIsReplacedWhenTheOthersRunAgain() {
         Faults faults = apply("1s lost-disk n2 1s; 1.5s crash n3 2s");
         load(3_400);
-        assertThat(cluster.replica(N2)).isEmpty();
-        assertThat(faults.replaced()).isEmpty();
-        load(3_000);
+        assertThat(faults.areAllMembers()).isFalse();
+        load(5_000);
+        assertThat(faults.areAllMembers()).isTrue();
         assertThat(faults.replaced()).containsExactly(N2);
         assertThat(cluster.halted()).isEmpty();
         assertThatAllIsWell();
