@@ -502,7 +502,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
         /**
          * Lets this voter ask the leader for {@link Replica#replaceStorage} if it starts with an empty storage, and
-         * the group knows another one. The other voters must be able to decide without it, unless there is only one.
+         * the group knows another one. The other voters must be able to decide without it.
          */
         public Builder replaceLostStorage(boolean lost) {
             settings.replaceLostStorage = lost;

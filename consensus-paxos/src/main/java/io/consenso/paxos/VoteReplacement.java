@@ -39,7 +39,7 @@ final class VoteReplacement {
         return lost.reports().stream()
                 .flatMap(report -> report.entry().filter(vote -> outranksLostVote(report, vote)).stream())
                 .findFirst()
-                .or(() -> members().flatMap(members -> chosenByOthers(members).or(() -> highestOfAll(members))))
+                .or(() -> members().flatMap(this::highestOfAll))
                 .map(this::store)
                 .orElse(Log.Batch.EMPTY);
     }
@@ -85,23 +85,6 @@ final class VoteReplacement {
         } catch (UncheckedIOException e) {
             return List.of();
         }
-    }
-
-    /** Returns a vote that a write quorum has cast in one ballot. These peers may be repairing other entries. */
-    private Optional<Entry> chosenByOthers(Membership members) {
-        Quorums quorums = new Configurations(lost.self(), any -> false, options, members).at(lost.index());
-        return lost.reports().stream()
-                .flatMap(report -> report.entry().stream())
-                .filter(vote -> vote.epoch() != NO_VOTE && quorums.isQ2(castBy(vote.epoch())))
-                .findFirst();
-    }
-
-    private List<PeerId> castBy(long ballot) {
-        return lost.reports().stream()
-                .filter(report ->
-                        report.entry().filter(vote -> vote.epoch() == ballot).isPresent())
-                .map(Report::peer)
-                .toList();
     }
 
     /** Returns the highest vote of the other voters if no value can be chosen without one of them, as in phase 1. */

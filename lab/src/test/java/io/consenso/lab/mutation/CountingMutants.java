@@ -130,13 +130,6 @@ final class CountingMutants {
                         "ReplacementWishes",
                         "|| place.getNumbered() != members.numbered()",
                         "",
-                        "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"),
-                mutant(
-                        "one-of-three-voters-takes-over",
-                        "Only a voter that is in every quorum continues alone.",
-                        "ReplacementWishes",
-                        "if (isInEveryQuorum(members)) {",
-                        "if (isInEveryQuorum(members) || progress.leader().isEmpty()) {",
-                        "ReplicaFormationTest#aReplacedStorageWaitsForSoManyMembersThatOneKnowsEveryWrite"));
+                        "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"));
     }
 }

@@ -14,7 +14,6 @@ import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -341,34 +340,6 @@ class RepairWithoutLeaderTest extends ReplicaTest {
             assertThat(propose(cluster.leader().orElseThrow(), "next")).isEqualTo(6);
             assertThat(unanswered).isCompletedExceptionally();
         }
-    }
-
-    @Test
-    void twoOfThreeVotersRepairDifferentEntriesAfterAnElection() {
-        protocol = Protocol.PAXOS;
-        PeerId leader = start(3);
-        write(leader, 5);
-        others(leader).forEach(peer -> simulation.network().cutOneWay(peer, leader));
-        for (int i = 0; i < 4; i++) {
-            var unused = send(leader, "b");
-            run(50);
-        }
-        cluster.crash(leader);
-        List<Optional<Bytes>> before =
-                others(leader).stream().map(this::hardState).toList();
-        runUntil(() -> others(leader).stream().map(this::hardState).noneMatch(before::contains));
-        crashAll();
-        damage(others(leader).get(0), last(leader), last(leader));
-        damage(others(leader).get(1), last(leader) - 1, last(leader) - 1);
-
-        cluster.peers().forEach(this::restart);
-
-        runUntil(() -> cluster.leader().isPresent());
-        assertThat(propose(leader, "next")).isGreaterThan(6);
-    }
-
-    private Optional<Bytes> hardState(PeerId peer) {
-        return node(peer).disk().durable(GROUP).hardState();
     }
 
     @Test

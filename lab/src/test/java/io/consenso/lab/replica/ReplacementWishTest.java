@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
-import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.trial.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -128,49 +127,17 @@ class ReplacementWishTest extends ReplicaTest {
         }
     }
 
+    /** The other voter cannot know that it is still one: it may be a disk that was replaced and has returned. */
     @Test
-    void oneOfTwoVotersReturnsWhileTheOtherCrashesAtEachStep() {
-        for (int effects = -1; effects < 90; effects += 2) {
-            PeerId leader = start(2, effects + 2);
-            PeerId lost = effects % 4 == 1 ? leader : others(leader).get(0);
-            PeerId survivor = others(lost).get(0);
-            proposeMany(leader, 5, "a");
-            cluster.replaceDisk(lost);
-            node(survivor).crashAfterEffects(effects);
-            run(5_000);
-            if (node(survivor).isUp()) {
-                node(survivor).crashAfterEffects(-1);
-            } else {
-                restart(survivor);
-            }
-
-            awaitReturn(lost);
-            assertThat(propose(lost, "b")).isEqualTo(6);
-
-            cluster.replaceDisk(survivor);
-            awaitReturn(survivor);
-            assertThat(propose(survivor, "c")).isEqualTo(7);
-            assertAllAgree();
-        }
-    }
-
-    @Test
-    void theFormerDiskOfOneOfTwoVotersDecidesNothing() {
+    void oneOfTwoVotersDoesNotReturnAndNamesTheRemedy() {
         PeerId lost = start(2);
         propose(lost, "a");
-        node(lost).kill();
-        SimulatedDisk.Image former = node(lost).disk().image();
-        cluster.replaceDisk(lost);
-        awaitReturn(lost);
-        propose(lost, "b");
 
-        node(lost).kill();
-        node(lost).disk().rollBack(former);
-        restart(lost);
-        run(20_000);
+        cluster.replaceDisk(lost);
+        run(30_000);
 
         assertThat(cluster.leader()).isEmpty();
-        assertThat(replica(lost).health().problem().orElseThrow()).contains("a wrong directory");
+        assertThat(replica(lost).health().problem().orElseThrow()).contains("consenso recover");
     }
 
     @Test

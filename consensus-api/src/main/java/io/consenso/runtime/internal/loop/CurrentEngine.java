@@ -20,10 +20,8 @@ import io.consenso.runtime.internal.repair.IdleEngine;
 import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.StoredDamage;
-import io.consenso.runtime.internal.repair.Takeover;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.proto.SnapshotChunk;
-import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,47 +167,28 @@ public final class CurrentEngine<M> {
     }
 
     private void beginRepair(StoredDamage.Peers peers) {
-        Repair<M> begun = new Repair<>(tools(), peers, progress);
+        Repair.Parts tools = new Repair.Parts(
+                context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
+        Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
     }
 
-    private Repair.Parts tools() {
-        return new Repair.Parts(
-                context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
-    }
-
-    /** Begins a {@link Takeover}, unless no engine runs. */
-    void takeOver() {
-        if (!(engine instanceof IdleEngine)) {
-            LOG.warn("{}: continues alone until the other voter is added with its new storage", context.name());
-            engine = Takeover.begin(
-                    tools(),
-                    progress,
-                    snapshot -> setup.engine()
-                            .continueAlone(
-                                    boot(snapshot, log.tail()), log.stored().storageId()));
-        }
-    }
-
     /** Creates the engine when this replica is a member of the group. Its timeouts start at that time. */
     void beginIfMember() {
-        if (formation.isMember() && engine instanceof IdleEngine && !(engine instanceof Takeover) && repair == null) {
+        if (formation.isMember() && engine instanceof IdleEngine && repair == null) {
             founders = log.stored().founders();
-            engine = setup.engine().create(boot(restored, readAhead));
+            engine = setup.engine()
+                    .create(new EngineFactory.Boot(
+                            context.self(),
+                            log.stored().peers()::isSelf,
+                            founders.orElseThrow(),
+                            restored,
+                            log.stored().engine(),
+                            readAhead,
+                            context.host().random(),
+                            pacing.time(context.host().nanoTime())));
         }
-    }
-
-    private EngineFactory.Boot boot(Optional<SnapshotMeta> snapshot, LogView entries) {
-        return new EngineFactory.Boot(
-                context.self(),
-                log.stored().peers()::isSelf,
-                founders.orElseThrow(),
-                snapshot,
-                log.stored().engine(),
-                entries,
-                context.host().random(),
-                pacing.time(context.host().nanoTime()));
     }
 
     /** Returns the members that formed the group, if this replica is a member. Any thread. */
@@ -298,22 +277,16 @@ public final class CurrentEngine<M> {
         return true;
     }
 
-    /** Starts a new engine if the repair or the takeover is finished. It knows nothing of the last one, as after a restart. */
+    /** Starts a new engine if the repair is finished. It knows nothing of the last one, as after a restart. */
     void endRepair() {
         if (repair != null && repair.isFinished()) {
             LOG.warn("{}: has repaired its data", context.name());
-            restartFrom(repair.snapshot());
-        } else if (engine instanceof Takeover<M> takeover && takeover.isFinished()) {
-            restartFrom(takeover.snapshot());
+            restored = repair.snapshot();
+            handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
+            apply.resume();
+            engine = new IdleEngine<>(progress);
+            repair = null;
+            beginIfMember();
         }
-    }
-
-    private void restartFrom(Optional<SnapshotMeta> snapshot) {
-        restored = snapshot;
-        handedToApply = restored.map(SnapshotMeta::index).orElse(0L);
-        apply.resume();
-        engine = new IdleEngine<>(progress);
-        repair = null;
-        beginIfMember();
     }
 }

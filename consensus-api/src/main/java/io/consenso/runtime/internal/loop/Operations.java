@@ -78,8 +78,8 @@ public final class Operations {
                 context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
         naming = new StorageNaming(
                 parts.log().stored().peers(), formation, groupEntries.versions(), parts.apply()::version);
-        wishes = new ReplacementWishes(
-                context, parts.log().stored(), protocol, formation, this::changeMembership, current::takeOver);
+        wishes =
+                new ReplacementWishes(context, parts.log().stored(), formation.introductions(), this::changeMembership);
         space = new DiskSpace(context, protocol);
         kind = parts.setup().kind();
         tail = parts.log().tail();

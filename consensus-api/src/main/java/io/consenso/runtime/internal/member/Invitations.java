@@ -77,9 +77,9 @@ public final class Invitations {
     }
 
     /** Invites the sender once, unless it is invited already. */
-    void inviteOnce(Greeting asker, Optional<Place> place) {
+    void inviteOnce(Greeting asker) {
         if (!isInvited(asker.from())) {
-            introductions.hello(asker.from(), asker.storageId(), newNumber(), place);
+            introductions.hello(asker.from(), asker.storageId(), newNumber(), Optional.empty());
         }
     }
 

@@ -258,7 +258,7 @@ public final class MembershipRequests {
                                 || members.change()
                                         .filter(change -> change.voters().contains(name))
                                         .isPresent())
-                        .map(voter -> ReplacementWishes.placeOf(voter, members, members.numbered())));
+                        .map(voter -> ReplacementWishes.placeOf(voter, members)));
     }
 
     /**

@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.member;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -27,11 +26,8 @@ public final class ReplacementWishes {
 
     private final ReplicaContext context;
     private final StoredState stored;
-    private final EngineFactory<?> engine;
     private final Introductions introductions;
-    private final Invitations invitations;
     private final StorageReplacement.Changes changes;
-    private final Runnable takeOver;
 
     /** Why the last attempt for a peer has failed. */
     private final Map<PeerId, String> failures = new ConcurrentHashMap<>();
@@ -40,33 +36,31 @@ public final class ReplacementWishes {
 
     private record Attempt(long storageId, CompletableFuture<?> result) {}
 
-    /** @param takeOver makes this replica the only member, without a leader */
     public ReplacementWishes(
             ReplicaContext context,
             StoredState stored,
-            EngineFactory<?> engine,
-            GroupFormation formation,
-            StorageReplacement.Changes changes,
-            Runnable takeOver) {
+            Introductions introductions,
+            StorageReplacement.Changes changes) {
         this.context = context;
         this.stored = stored;
-        this.engine = engine;
-        introductions = formation.introductions();
-        invitations = formation.invitations();
+        this.introductions = introductions;
         this.changes = changes;
-        this.takeOver = takeOver;
     }
 
-    /** Returns what a voter gets back, as long as no member is added after {@code numbered} of them. */
-    static Place placeOf(PeerId voter, Membership members, int numbered) {
+    /** Returns what a voter gets back, as long as no member is added to these. */
+    static Place placeOf(PeerId voter, Membership members) {
         return Place.newBuilder()
                 .setAddress(members.member(voter).address())
                 .setWitness(members.isWitness(voter))
-                .setNumbered(numbered)
+                .setNumbered(members.numbered())
                 .build();
     }
 
-    /** @param isChanging whether the engine was asked for a change that has not ended */
+    /**
+     * Serves the wish in an introduction, if it has one.
+     *
+     * @param isChanging whether the engine was asked for a change that has not ended
+     */
     public void onGreeting(Greeting greeting, Progress progress, boolean isChanging) {
         Membership members = progress.membership();
         attempts.values().removeIf(attempt -> attempt.result.isDone());
@@ -95,42 +89,12 @@ public final class ReplacementWishes {
                 && members.change()
                         .filter(change -> !change.isDecided() && change.voters().contains(peer))
                         .isPresent();
-        if (isInEveryQuorum(members)) {
-            takeOver(wish, progress);
-        } else if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
+        if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
             return;
         } else if (isBeingAdded || (members.isVoter(peer) && !isBusy)) {
             follow(peer, wish.storageId(), new StorageReplacement(changes, peer).begin(members));
         } else if (running == null) {
             warn(peer, isBusy ? "another change of the members is in progress" : "it is no voter; call replaceStorage");
-        }
-    }
-
-    private boolean isInEveryQuorum(Membership members) {
-        return members.members().size() == 2
-                && members.voters().size() == 2
-                && members.change().isEmpty()
-                && stored.peers().isListed()
-                && !members.isWitness(context.self())
-                && engine.writeQuorum(members) == 2
-                && engine.electionQuorum(members) == 2;
-    }
-
-    /** The voter stores its place first, so that it is added again after a crash of this replica. */
-    private void takeOver(Greeting wish, Progress progress) {
-        Membership members = progress.membership();
-        try {
-            engine.describe(members.without(wish.from()));
-        } catch (IllegalArgumentException e) {
-            warn(wish.from(), "the settings do not fit one voter: " + e.getMessage());
-            return;
-        }
-        // This replica will get a new number.
-        Place place = placeOf(wish.from(), members, members.numbered() + 1);
-        if (!wish.said().getPlace().equals(place)) {
-            invitations.inviteOnce(wish, Optional.of(place));
-        } else if (progress.leader().filter(wish.from()::equals).isEmpty()) {
-            takeOver.run();
         }
     }
 

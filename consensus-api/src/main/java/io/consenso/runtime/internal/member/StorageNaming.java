@@ -54,7 +54,7 @@ public final class StorageNaming {
             return;
         }
         if (greeting.kind() == Envelope.Kind.HELLO) {
-            invitations.inviteOnce(greeting, Optional.empty());
+            invitations.inviteOnce(greeting);
         } else if (greeting.isAnswer() && greeting.isOfMember() && greeting.number() != 0) {
             late.put(from, greeting.storageId());
         }
