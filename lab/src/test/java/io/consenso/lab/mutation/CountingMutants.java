@@ -128,7 +128,7 @@ final class CountingMutants {
                         "place-valid-after-an-addition",
                         "A voter that was removed while it caught up does not add itself again.",
                         "ReplacementWishes",
-                        "|| place.getNumbered() != members.numbered()",
+                        "|| Places.isGivenUp(place, members)",
                         "",
                         "ReplacementWishTest#aVoterThatIsRemovedWhileItCatchesUpStaysOutsideAndSaysSo"));
     }

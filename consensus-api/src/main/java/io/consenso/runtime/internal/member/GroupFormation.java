@@ -165,7 +165,7 @@ public final class GroupFormation {
         PeerId from = greeting.from();
         invitations.onGreeting(greeting);
         if (greeting.isInvitation() && greeting.said().hasPlace() && !peers.isListed()) {
-            stored.setPlace(Optional.of(greeting.said().getPlace()));
+            stored.setPlace(Places.after(stored.place(), greeting.said().getPlace()));
             invitations.introduceAgain();
         }
         if (adoption.onGreeting(greeting)) {

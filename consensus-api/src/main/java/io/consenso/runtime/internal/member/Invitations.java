@@ -66,13 +66,9 @@ public final class Invitations {
         this.adoption = adoption;
     }
 
-    /**
-     * Lets a process enter the group, and asks for its storage id.
-     *
-     * @param place the one that it gets back, if it has lost the storage of a voter
-     */
-    void invite(PeerId peer, Optional<Place> place) {
-        invited.put(peer, new Invitation(newNumber(), place, OptionalLong.empty()));
+    /** Lets a process enter the group, and asks for its storage id. */
+    void invite(PeerId peer, Membership members) {
+        invited.put(peer, new Invitation(newNumber(), Places.offeredTo(peer, members), OptionalLong.empty()));
         introduceAgain();
     }
 

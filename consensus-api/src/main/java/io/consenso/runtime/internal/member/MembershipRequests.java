@@ -226,7 +226,7 @@ public final class MembershipRequests {
             request.withdrawAddresses = offerAddresses(request, progress.membership());
             request.invited = added(request, progress);
             request.returning.ifPresent(request.invited::add);
-            request.invited.forEach(peer -> invite(peer, progress.membership()));
+            request.invited.forEach(peer -> invitations.invite(peer, progress.membership()));
             // A voter may have failed a moment ago.
             versions.forgetReports();
         } catch (IllegalArgumentException e) {
@@ -250,17 +250,6 @@ public final class MembershipRequests {
         return context.node().addresses().offer(addresses, checked);
     }
 
-    private void invite(PeerId peer, Membership members) {
-        invitations.invite(
-                peer,
-                Optional.of(peer)
-                        .filter(name -> members.isVoter(name)
-                                || members.change()
-                                        .filter(change -> change.voters().contains(name))
-                                        .isPresent())
-                        .map(voter -> ReplacementWishes.placeOf(voter, members)));
-    }
-
     /**
      * Asks new members again whose connection has ended after their answer. They may now run another build. Another
      * request may also have withdrawn the invitation.
@@ -273,7 +262,7 @@ public final class MembershipRequests {
         for (PeerId peer : request.invited) {
             if (!invitations.isInvited(peer)
                     || (silent.contains(peer) && invitations.answerOf(peer).isPresent())) {
-                invite(peer, progress.membership());
+                invitations.invite(peer, progress.membership());
             }
         }
     }

@@ -47,15 +47,6 @@ public final class ReplacementWishes {
         this.changes = changes;
     }
 
-    /** Returns what a voter gets back, as long as no member is added to these. */
-    static Place placeOf(PeerId voter, Membership members) {
-        return Place.newBuilder()
-                .setAddress(members.member(voter).address())
-                .setWitness(members.isWitness(voter))
-                .setNumbered(members.numbered())
-                .build();
-    }
-
     /**
      * Serves the wish in an introduction, if it has one.
      *
@@ -102,7 +93,7 @@ public final class ReplacementWishes {
     private void addAgain(PeerId peer, Greeting wish, Progress progress, boolean isBusy) {
         Membership members = progress.membership();
         Place place = wish.said().getPlace();
-        if (!wish.said().hasPlace() || place.getNumbered() != members.numbered() || isBusy) {
+        if (!wish.said().hasPlace() || Places.isGivenUp(place, members) || isBusy) {
             return;
         } else if (progress.role() != Role.LEADER) {
             progress.leader()
