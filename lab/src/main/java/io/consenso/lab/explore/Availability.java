@@ -63,7 +63,7 @@ final class Availability {
         List<PeerId> missing = voters.stream()
                 .filter(peer -> !nodes.contains(peer)
                         || !group.disks().isKept(peer, members)
-                        || group.isDamaged(peer)
+                        || (group.isDamaged(peer) && !isRepairDue(nodes))
                         || !hasJoined(peer, nodes)
                         || !isNamed(peer, nodes))
                 .toList();
@@ -75,6 +75,28 @@ final class Availability {
                 ? Math.max(Start.ELECTION_QUORUM, Start.WRITE_QUORUM)
                 : voters.size() / 2 + 1;
         return voters.size() - missing.size() >= quorum && !mayLackData;
+    }
+
+    /** Returns whether all voters run with their disks, only one was damaged, and each of its commands has a second copy. */
+    private boolean isRepairDue(Nodes nodes) {
+        long damages = explored.faults().stream()
+                .filter(fault -> fault.condition().kind() == Condition.Kind.DAMAGE)
+                .count();
+        return damages == 1
+                && group.history().events().inPlay().stream()
+                        .allMatch(members -> allRun(nodes, members.voters(), members)
+                                && members.change()
+                                        .filter(Membership.Change::isDecided)
+                                        .map(change -> allRun(nodes, change.voters(), members))
+                                        .orElse(true));
+    }
+
+    private boolean allRun(Nodes nodes, Set<PeerId> voters, Membership members) {
+        return voters.size() > 1
+                && voters.stream()
+                        .allMatch(peer -> nodes.contains(peer)
+                                && group.disks().isKept(peer, members)
+                                && !members.isWitness(peer));
     }
 
     /** A founder that was left out has a vote only for the replicas that know the entry with its storage. */
