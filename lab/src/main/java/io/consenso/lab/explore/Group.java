@@ -104,6 +104,14 @@ final class Group {
 
     private EngineFactory<?> watchedEngine(PeerId peer) {
         History history = history(peer);
+        // A restored replica draws a new id, and so founds another group, at each start until its first write is
+        // durable.
+        if (restored.contains(peer)
+                && !history.isRecovered()
+                && !history.events().hasHadLeader()
+                && !CountedStorages.isInGroup(cluster, peer)) {
+            history.counted().forget();
+        }
         return history.events().watch(history.counted().watch(cluster, peer, engine));
     }
 

@@ -32,6 +32,7 @@ final class ProtocolEvents {
     private final Set<Membership> uncommitted = new LinkedHashSet<>();
     private Membership committed;
     private long commitIndex;
+    private boolean hasHadLeader;
 
     ProtocolEvents(Membership founders, Consumer<String> events) {
         this.committed = founders;
@@ -45,6 +46,10 @@ final class ProtocolEvents {
 
     boolean hasCommitted() {
         return commitIndex > 0;
+    }
+
+    boolean hasHadLeader() {
+        return hasHadLeader;
     }
 
     /** Returns the committed membership, and those that may still follow it because a replica has appended them. */
@@ -91,6 +96,7 @@ final class ProtocolEvents {
             found.add("founded");
         }
         if (now.role() == Role.LEADER) {
+            hasHadLeader = true;
             ready.persist().entries().forEach(entry -> appended(entry, found));
         }
         committed(now, found);
