@@ -2,20 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime;
 
-import static io.consenso.lab.input.AnyInput.checkBytes;
+import static io.consenso.testkit.input.AnyInput.checkBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.examples.Protocol;
-import io.consenso.lab.input.AnyInput;
 import io.consenso.lab.input.RecordedGroup;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.testkit.input.AnyInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.input;
 
-import static io.consenso.lab.input.AnyInput.checkBytes;
 import static io.consenso.lab.input.RecordedGroup.NAME;
 import static io.consenso.lab.input.RecordedGroup.SOON;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.ENGINE;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.FORWARD;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_REQUEST;
+import static io.consenso.testkit.input.AnyInput.checkBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
@@ -24,6 +24,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
+import io.consenso.testkit.input.AnyInput;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.io.ByteArrayInputStream;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.input;
 
-import static io.consenso.lab.input.AnyInput.checkText;
+import static io.consenso.testkit.input.AnyInput.checkText;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Addresses;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.input;
+package io.consenso.testkit.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that a parser answers any input with a value or with its own error, and with memory in proportion to the input.
- * It measures allocation, because time depends on the machine. The properties of package-private decoders are in this
- * module, in the package of the decoder.
+ * It measures allocation, because time depends on the machine.
  */
 public final class AnyInput {
     /** The inputs for each try of a property. */
