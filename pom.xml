@@ -40,6 +40,7 @@
     <module>consensus-paxos</module>
     <module>consensus-transport-netty</module>
     <module>consensus-raft</module>
+    <module>tests/runtime</module>
     <!-- The command line needs none of these three, so it is built beside them. -->
     <module>consensus-coordination</module>
     <module>integrations/kubernetes</module>
@@ -50,7 +51,9 @@
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
     <module>examples/spring</module>
+    <module>tests/manual</module>
     <module>lab</module>
+    <module>tests/compatibility</module>
   </modules>
 
   <properties>

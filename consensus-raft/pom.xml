@@ -74,7 +74,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- For the tests of the lab. Not published. -->
+        <!-- For tests/runtime and the lab. Not published. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

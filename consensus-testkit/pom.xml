@@ -66,6 +66,21 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- AnyInput measures allocation; the module itself needs no management. -->
+              <compilerArgs combine.children="append">
+                <arg>--add-modules=java.management,jdk.management</arg>
+                <arg>--add-reads=io.consenso.testkit=java.management,jdk.management</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -12,7 +12,7 @@
   <artifactId>consensus-lab</artifactId>
 
   <name>Consenso :: Lab</name>
-  <description>Tests of the whole project, planted bugs, benchmarks and measurements; not published</description>
+  <description>Simulations, planted bugs, tests with real processes, and measurements; not published</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -96,44 +96,12 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.tukaani</groupId>
-      <artifactId>xz</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For the guards of released builds. The exclusions keep Spring from choosing the version of Micrometer. -->
+    <!-- The planted bugs take their scenarios from these tests. -->
     <dependency>
       <groupId>io.consenso</groupId>
-      <artifactId>consensus-spring-boot-starter</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-core</artifactId>
-      <version>${spring-integration.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-core</artifactId>
-      <version>${shedlock.version}</version>
+      <artifactId>consensus-runtime-tests</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -150,13 +118,6 @@
               <version>${jmh.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- This module is built last, when no other one uses the second core. -->
-          <forkCount>2</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -20,7 +20,8 @@ final class ReleasedClient {
     /** Throws if the client fails or gets a wrong reply, or if this build cannot read its backup. */
     static void check(Builds builds, String address, Path data) throws IOException, InterruptedException {
         Path jar = Path.of(builds.released()).resolveSibling("target/running.jar");
-        Path source = builds.current().resolveSibling("../lab/src/samples/java/client/ClientProgram.java");
+        Path source =
+                builds.current().resolveSibling("../tests/compatibility/src/samples/java/client/ClientProgram.java");
         Path classes = data.resolve("released-client");
         Path backup = data.resolve("released-client.backup");
         Scripts.run(

@@ -3,6 +3,11 @@
 package io.consenso.lab.mutation;
 
 import io.consenso.testkit.engine.TestedEngine;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * Tests each mutant with one seed after the other, or with its directed scenario, until a test fails or the budget is
@@ -21,7 +27,7 @@ import java.util.concurrent.Future;
  */
 public final class MutantSearch {
     private static final int PARALLELISM = 2;
-    private static final String REPLICA_TESTS = "io.consenso.lab.replica";
+    private static final Path RUNTIME_TESTS = Path.of("..", "tests", "runtime", "src", "test", "java");
 
     private final Class<? extends TestedEngine<?>> engine;
     private final Class<? extends SeedProbe> trial;
@@ -51,7 +57,7 @@ public final class MutantSearch {
      * @param engine the tested engine; must have a constructor without arguments
      * @param loader the loader for the mutated sources
      * @param isRandomAlone whether to use random runs also for mutants with a directed scenario. A scenario is in the
-     *     package of the engine's class or in that of the replica tests
+     *     package of the engine's class or in the module {@code tests/runtime}
      */
     public MutantSearch(Class<? extends TestedEngine<?>> engine, MutantLoader loader, boolean isRandomAlone) {
         this(engine, TrialProbe.class, loader, isRandomAlone);
@@ -152,7 +158,20 @@ public final class MutantSearch {
         boolean isOfEngine = unchanged.getResource(
                         engine.getPackageName().replace('.', '/') + "/" + scenario.replaceAll("#.*", ".class"))
                 != null;
-        return (isOfEngine ? engine.getPackageName() : REPLICA_TESTS) + "." + scenario;
+        return (isOfEngine ? engine.getPackageName() : packageOfRuntimeTest(scenario)) + "." + scenario;
+    }
+
+    private static String packageOfRuntimeTest(String scenario) {
+        String file = scenario.replaceAll("#.*", ".java");
+        try (Stream<Path> sources = Files.walk(RUNTIME_TESTS)) {
+            List<Path> found = sources.filter(path -> path.endsWith(file)).toList();
+            if (found.size() != 1) {
+                throw new IllegalStateException("scenario " + scenario + " needs exactly one file, but has " + found);
+            }
+            return RUNTIME_TESTS.relativize(found.get(0).getParent()).toString().replace(File.separatorChar, '.');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Duration since(long start) {

@@ -10,6 +10,8 @@ import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.tests.runtime.fixture.EngineTest;
+import io.consenso.tests.runtime.fixture.HookedMachine;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;

@@ -1,0 +1,134 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.PeerId;
+import io.consenso.spi.Host;
+import io.consenso.testkit.simulation.ForwardingHost;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the autopilot outlives errors, and that it ends when it is told to. */
+class AutopilotLifecycleTest extends PilotedTest {
+    @Test
+    void outlivesAnErrorOfItsSource() {
+        piloted(1, 1, 1);
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        cluster.autopilot(
+                peer -> () -> {
+                    if (isBroken.get()) {
+                        throw new AssertionError("a bug");
+                    }
+                    return Map.of(peer, peer.value());
+                },
+                peer -> pilotOptions);
+        boot(1);
+        run(1_000);
+        assertThat(advice(1)).contains("cannot read the wanted members", "a bug");
+        isBroken.set(false);
+        awaitVoters(1);
+    }
+
+    @Test
+    void changesNothingWhileItsSourceHangs() {
+        piloted(2, 1, 1);
+        AtomicBoolean hangs = new AtomicBoolean();
+        cluster.autopilot(
+                peer -> () -> {
+                    if (peer.equals(n(1)) && hangs.get()) {
+                        node(peer).takes(Duration.ofHours(1));
+                    }
+                    return lists.get(peer).stream().collect(Collectors.toMap(Function.identity(), PeerId::value));
+                },
+                peer -> pilotOptions);
+        boot(1);
+        awaitVoters(1);
+        want(1, 2);
+        run(5_000);
+        hangs.set(true);
+        run(20_000);
+        boot(2);
+        assertUnchanged(n(1));
+        assertThat(advice(1)).endsWith("the source does not answer");
+    }
+
+    @Test
+    void outlivesATimerThatRunsOutOfMemory() {
+        piloted(1, 1, 1);
+        Set<String> failed = new HashSet<>();
+        cluster.host((node, host) -> new ForwardingHost(host) {
+            @Override
+            public Lane lane(String name) {
+                Lane lane = super.lane(name);
+                return name.endsWith("-autopilot") || name.endsWith("-wanted-members")
+                        ? failingOnce(lane, name, failed)
+                        : lane;
+            }
+        });
+        boot(1);
+        awaitVoters(1);
+        assertThat(failed).hasSize(2);
+    }
+
+    private static Host.Lane failingOnce(Host.Lane lane, String name, Set<String> failed) {
+        return new Host.Lane() {
+            @Override
+            public void execute(Runnable task) {
+                lane.execute(task);
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                if (failed.add(name)) {
+                    throw new OutOfMemoryError("no timer");
+                }
+                lane.after(delayNanos, task);
+            }
+
+            @Override
+            public void close() {
+                lane.close();
+            }
+        };
+    }
+
+    @Test
+    void closeEndsWhenTheReplicaIsClosedMeanwhile() {
+        for (long seed = 1; seed <= 4; seed++) {
+            PeerId peer = unwantedWithoutMajority(seed);
+            CompletableFuture<Boolean> closed = cluster.closeAutopilot(peer);
+            node(peer).run(replica(peer)::close);
+            cluster.await(closed, Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void twoCallsOfCloseEndTogether() {
+        PeerId peer = unwantedWithoutMajority(1);
+        CompletableFuture<Boolean> first = cluster.closeAutopilot(peer);
+        run(1_000);
+        CompletableFuture<Boolean> second = cluster.closeAutopilot(peer);
+        boot(1, 2);
+        cluster.await(second, Duration.ofSeconds(10));
+        cluster.await(first, Duration.ofSeconds(1));
+    }
+
+    private PeerId unwantedWithoutMajority(long seed) {
+        piloted(3, seed, 1, 2, 3);
+        boot(1, 2, 3);
+        awaitVoters(1, 2, 3);
+        ids(1, 2).forEach(cluster::crash);
+        want(1, 2);
+        run(3_000);
+        return n(3);
+    }
+}

@@ -1,0 +1,238 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.member;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.consenso.Addresses;
+import io.consenso.Bytes;
+import io.consenso.ConsensusException;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.runtime.Node;
+import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.SurvivingReplica;
+import io.consenso.spi.Transport;
+import io.consenso.testkit.machine.JournalMachine;
+import io.consenso.testkit.simulation.ForwardingTransport;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import io.consenso.tests.runtime.fixture.EngineTest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the ids and addresses in which builds differ. A replica at version 2 of the library simulates a build without
+ * long ids, and a transport that accepts every address simulates one with a lenient parser.
+ */
+class IdAndAddressTest extends EngineTest {
+    private static final String GROUP = "g";
+    private static final int OLD = 2;
+    private static final int NEW = ReplicaOptions.defaults().libraryVersion();
+    private static final PeerId A = PeerId.of("a");
+    private static final PeerId B = PeerId.of("b");
+    private static final PeerId C = PeerId.of("c");
+    private static final PeerId LONG = PeerId.of("x".repeat(253));
+    private static final List<PeerId> FOUNDERS = List.of(A, B, C);
+
+    private final Simulation simulation = new Simulation(1);
+    private final Map<PeerId, Replica> replicas = new TreeMap<>();
+    private boolean isLenient;
+
+    @AfterEach
+    void closeSimulation() {
+        simulation.close();
+    }
+
+    @Test
+    void aMistypedAddressIsRefusedAndWhiteSpaceIsNotStored() {
+        startFounders(NEW);
+        assertRefused(change(now -> now.withVoter(B, "b=host:1")), "b: leave out the id");
+        assertRefused(change(now -> now.withVoter(B, " ")), "b: the text is empty");
+        assertThat(change(now -> now.withVoter(B, " host:1\r")).join().member(B).address())
+                .isEqualTo("host:1");
+    }
+
+    @Test
+    void storedMistypedAddressesAreCorrectedOneByOne() {
+        storeMistypedAddresses();
+        startFounders(NEW);
+        for (PeerId peer : FOUNDERS) {
+            Membership corrected = change(now -> now.withVoter(peer, "host:1")).join();
+            assertThat(corrected.member(peer).address()).isEqualTo("host:1");
+        }
+    }
+
+    @Test
+    void aMemberIsNotRemovedForANewDiskIfItsAddressCannotBeStoredAgain() {
+        storeMistypedAddresses();
+        startFounders(NEW);
+        assertRefused(onLeader(leader -> leader.replaceStorage(B)), "b: leave out the id");
+        assertThat(replica(A).status().membership().voters()).containsExactly(A, B, C);
+    }
+
+    @Test
+    void aGroupWithStoredMistypedAddressesCanBeRecovered() {
+        storeMistypedAddresses();
+        FOUNDERS.forEach(peer -> simulation.node(peer).kill());
+        SimulatedNode survivor = simulation.node(A);
+        survivor.restart();
+        CompletableFuture<SurvivingReplica.Report> report = survivor.call(() -> {
+            try (Node node = open(survivor)) {
+                return CompletableFuture.completedFuture(new SurvivingReplica(node, GROUP, engine()).check());
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        });
+        runUntil(report::isDone);
+        assertThat(report.join().refusal()).isEmpty();
+    }
+
+    @Test
+    void aLongIdIsNotStoredBeforeAllMembersAreUpgraded() {
+        start(A, NEW, builder -> builder.voters(FOUNDERS));
+        start(B, NEW, builder -> builder.voters(FOUNDERS));
+        start(C, OLD, builder -> builder.voters(FOUNDERS));
+        start(LONG, NEW, Replica.Builder::join);
+        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library; upgrade [c]");
+
+        simulation.node(C).kill();
+        assertRefused(change(now -> now.withVoter(LONG, "")), "need version 3 of the library");
+        Bytes stored = simulation.node(A).storage().log(GROUP).hardState().orElseThrow();
+        assertThat(new String(stored.toArray(), ISO_8859_1)).doesNotContain(LONG.value());
+
+        start(C, NEW, builder -> builder.voters(FOUNDERS));
+        assertThat(change(now -> now.withVoter(LONG, "")).join().voters()).contains(LONG);
+    }
+
+    @Test
+    void anOldBuildCannotJoinFoundersWithALongId() {
+        // The version stays low, because a founder has never answered.
+        List<PeerId> founders = List.of(A, B, LONG);
+        for (PeerId peer : List.of(A, LONG)) {
+            start(peer, NEW, builder -> builder.voters(founders).formWithout(List.of(B)));
+        }
+        start(C, OLD, Replica.Builder::join);
+        assertRefused(change(now -> now.without(B).withVoter(C, "")), "upgrade [c]");
+    }
+
+    @Test
+    void aReplicaThatMayReturnToAnOldBuildDoesNotStartWithALongId() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> start(LONG, OLD, Replica.Builder::join))
+                .withMessageEndingWith("but libraryVersion is 2");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> start(A, OLD, builder -> builder.voters(List.of(A, LONG))))
+                .withMessageEndingWith("but libraryVersion is 2");
+    }
+
+    private void storeMistypedAddresses() {
+        isLenient = true;
+        startFounders(OLD);
+        FOUNDERS.forEach(
+                peer -> change(now -> now.withVoter(peer, peer + "=host:1")).join());
+        simulation.run(Duration.ofSeconds(1));
+        isLenient = false;
+    }
+
+    private void startFounders(int library) {
+        FOUNDERS.forEach(peer -> start(peer, library, builder -> builder.voters(FOUNDERS)));
+    }
+
+    /** Starts a process, in place of the one that runs. */
+    private void start(PeerId peer, int library, UnaryOperator<Replica.Builder> settings) {
+        SimulatedNode process = simulation.node(peer);
+        if (replicas.containsKey(peer)) {
+            if (process.isUp()) {
+                process.kill();
+            }
+            process.restart();
+        }
+        try {
+            replicas.put(
+                    peer,
+                    settings.apply(open(process).replica(GROUP))
+                            .engine(engine())
+                            .stateMachine(new JournalMachine())
+                            .options(ReplicaOptions.builder()
+                                    .libraryVersion(library)
+                                    .build())
+                            .start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Node open(SimulatedNode process) throws IOException {
+        Transport transport = new ForwardingTransport(process.transport()) {
+            @Override
+            public void connect(PeerId peer, String address) {
+                if (!isLenient && !address.equals(peer.value())) {
+                    Addresses.parse(address);
+                }
+            }
+        };
+        return Node.start(transport, self -> process.storage(), process.host());
+    }
+
+    private CompletableFuture<Membership> change(UnaryOperator<Membership> change) {
+        return onLeader(
+                leader -> leader.changeMembership(change.apply(leader.status().membership())));
+    }
+
+    /** Makes {@link #A} the leader, calls it, and waits for the outcome. */
+    private CompletableFuture<Membership> onLeader(Function<Replica, CompletableFuture<Membership>> call) {
+        simulation.run(Duration.ofSeconds(5));
+        runUntil(() -> leader().isPresent());
+        on(leader().orElseThrow(), leader -> leader.transferLeadership(A)).join();
+        on(A, leader -> leader.propose(Bytes.ofUtf8("command"))).join();
+        simulation.run(Duration.ofSeconds(1));
+        return on(A, call);
+    }
+
+    private Optional<PeerId> leader() {
+        return replicas.keySet().stream()
+                .filter(peer ->
+                        simulation.node(peer).isUp() && replica(peer).status().role() == Role.LEADER)
+                .findFirst();
+    }
+
+    private <T> CompletableFuture<T> on(PeerId peer, Function<Replica, CompletableFuture<T>> call) {
+        CompletableFuture<T> outcome = simulation.node(peer).call(() -> call.apply(replica(peer)));
+        runUntil(outcome::isDone);
+        return outcome;
+    }
+
+    private Replica replica(PeerId peer) {
+        return Objects.requireNonNull(replicas.get(peer));
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        assertThat(simulation.runUntil(condition, Duration.ofSeconds(30))).isTrue();
+    }
+
+    private static void assertRefused(CompletableFuture<?> outcome, String cause) {
+        assertThat(outcome)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingRootCause()
+                .isInstanceOf(ConsensusException.ChangeRefused.class)
+                .withMessageContaining(cause);
+    }
+}
