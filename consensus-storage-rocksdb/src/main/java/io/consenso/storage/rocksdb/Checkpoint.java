@@ -22,7 +22,7 @@ import org.rocksdb.WriteBatch;
  *
  * <p>A run that fails changes no log, and may be followed by any other run.
  */
-final class Checkpoint {
+final class Checkpoint implements SegmentPool.Checkpoints {
     private final Database database;
     private final SpaceBudget budget;
     private final LogTable table;
@@ -35,11 +35,8 @@ final class Checkpoint {
         this.storageId = storageId;
     }
 
-    /**
-     * Returns how many of the first segments contain no needed entries. The last segment is not counted. The result may
-     * be too high if a log changes meanwhile; {@link #run} then moves these entries.
-     */
-    int countUnused(List<Segment> segments) {
+    @Override
+    public int countUnused(List<Segment> segments) {
         Set<Segment> inUse = table.segmentsInUse();
         int count = 0;
         while (count < segments.size() - 1 && !inUse.contains(segments.get(count))) {
@@ -48,13 +45,8 @@ final class Checkpoint {
         return count;
     }
 
-    /**
-     * Moves what is needed of these segments to RocksDB.
-     *
-     * @param from the sequence number of the first record that remains
-     * @param use what happens to the segments afterwards
-     */
-    void run(List<Segment> leaving, long from, SpaceBudget.Use use) throws IOException {
+    @Override
+    public void run(List<Segment> leaving, long from, SpaceBudget.Use use) throws IOException {
         boolean rebuilds = database.isDamaged();
         try {
             run(leaving, from, use, rebuilds);

@@ -22,39 +22,23 @@ final class ClosedDirectory {
     static Identity identity(Path directory) throws IOException {
         requireStorage(directory);
         Identity found = Identity.read(directory)
-                .orElseThrow(() -> new UnusableStorageException(directory, "its identity file STORAGE is missing"));
+                .orElseThrow(() -> Refusals.damaged(directory, "its identity file STORAGE is missing"));
         requireMigrated(directory, found);
         return found;
     }
 
     /** Throws unless the directory has been a storage. It may be damaged. */
     static void requireStorage(Path directory) throws IOException {
-        if (isMissing(directory)
+        if (MissingFiles.isMissing(directory)
                 || !Files.isDirectory(directory)
-                || (isMissing(directory.resolve("STORAGE")) && isMissing(directory.resolve("MARK")))) {
-            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "it is not the directory of a node");
-        }
-    }
-
-    /** Returns whether the file does not exist. Throws if that is unknown, for example for lack of permission. */
-    static boolean isMissing(Path file) throws IOException {
-        try {
-            file.getFileSystem().provider().checkAccess(file);
-            return false;
-        } catch (NoSuchFileException e) {
-            return true;
-        } catch (FileSystemException e) {
-            Path parent = file.getParent();
-            if (parent != null && (isMissing(parent) || !Files.isDirectory(parent))) {
-                return true;
-            }
-            throw e;
+                || (MissingFiles.isMissing(directory.resolve("STORAGE")) && MissingFiles.isMissing(directory.resolve("MARK")))) {
+            throw Refusals.of(Kind.NO_STORAGE, directory, "it is not the directory of a node");
         }
     }
 
     private static void requireMigrated(Path directory, Identity found) throws UnusableStorageException {
         if (found.format() < Identity.FORMAT) {
-            throw new UnusableStorageException(Kind.NEEDS_MIGRATION, directory, "it has format " + found.format());
+            throw Refusals.of(Kind.NEEDS_MIGRATION, directory, "it has format " + found.format());
         }
     }
 
@@ -66,7 +50,7 @@ final class ClosedDirectory {
             identity(directory);
         } catch (IOException e) {
             if (!Diagnosis.isDamage(e)) {
-                throw UnusableStorageException.of(directory, e);
+                throw Refusals.of(directory, e);
             }
         }
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the node for a new snapshot, once per second.
  */
 final class DamageCheck implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
     private static final long ASK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(100).toNanos();

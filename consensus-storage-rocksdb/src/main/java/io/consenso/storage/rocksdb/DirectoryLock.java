@@ -44,7 +44,7 @@ final class DirectoryLock implements Closeable {
     private static DirectoryLock acquire(Path directory, boolean isReader) throws IOException {
         DirectoryLock lock = new DirectoryLock(directory.toRealPath());
         if (!HELD.add(lock.directory)) {
-            throw new UnusableStorageException(Kind.IN_USE, directory, "it is already open in this process");
+            throw Refusals.of(Kind.IN_USE, directory, "it is already open in this process");
         }
         boolean acquired = false;
         try {
@@ -76,7 +76,7 @@ final class DirectoryLock implements Closeable {
         FileChannel channel = held.add(FileChannel.open(directory.resolve("LOCK"), options));
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, isShared) == null) {
-                throw new UnusableStorageException(Kind.IN_USE, directory, "another process has it open");
+                throw Refusals.of(Kind.IN_USE, directory, "another process has it open");
             }
         } catch (OverlappingFileLockException e) {
             // Another copy of this class, from another class loader.

@@ -20,7 +20,7 @@ final class FirstStart {
         if (Mark.readAny(directory) > SEQUENCE
                 || hasFiles(directory.resolve("snapshots"))
                 || hasLaterRecords(journal, identity)) {
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory,
                     "its identity file STORAGE says that it was never used, but it has acknowledged writes:"
                             + " STORAGE is an older copy");

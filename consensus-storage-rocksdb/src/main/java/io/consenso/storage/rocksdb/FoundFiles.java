@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * sync the snapshots of thousands of groups takes too long for every start, so the {@link Mark} remembers that it was done.
  */
 final class FoundFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
 
     /** The depth of {@code snapshots/<group>/state/files/<file>}, the deepest file that must be durable. */
     private static final int DEPTH = 4;
@@ -32,7 +32,7 @@ final class FoundFiles {
     private FoundFiles() {}
 
     /** Call this after all checks and before the first write to the journal. A full disk is no error. */
-    static void sync(Path directory, List<Segment> segments, Recovery.Found journal, Mark mark) throws IOException {
+    static void sync(Path directory, List<Segment> segments, RecoveredJournal journal, Mark mark) throws IOException {
         if (mark.isStamped()) {
             // A write that failed or was cut short may be only in the cache.
             for (Segment segment : journal.segments()) {
@@ -101,7 +101,7 @@ final class FoundFiles {
     }
 
     /** Fills the holes, first those of the segment that is written next. Returns whether none can be left. */
-    static boolean fill(List<Segment> segments, Recovery.Found journal, LongSupplier freeBytes) throws IOException {
+    static boolean fill(List<Segment> segments, RecoveredJournal journal, LongSupplier freeBytes) throws IOException {
         List<Segment> newestFirst = new ArrayList<>(journal.segments());
         Collections.reverse(newestFirst);
         Set<Segment> ordered = new LinkedHashSet<>(newestFirst);

@@ -30,7 +30,7 @@ final class GroupChange {
     private final int group;
     private final Bytes name;
     private final Log.Batch batch;
-    private @Nullable RocksLog log;
+    private @Nullable Target log;
     private @Nullable Segment segment;
 
     /** The offset of the first entry in the segment. */
@@ -38,6 +38,17 @@ final class GroupChange {
 
     /** The lengths of the {@link EntryRecord}s, if the entries were decoded without their payloads. */
     private int @Nullable [] lengths;
+
+    /** The log that a change is applied to. */
+    interface Target {
+        /** Returns the group's number. */
+        int number();
+
+        /** Applies a change that is on disk. Readers see it after {@link #publish}. */
+        void stage(GroupChange change);
+
+        void publish();
+    }
 
     /**
      * @param group the group's number
@@ -50,7 +61,7 @@ final class GroupChange {
         this.batch = batch;
     }
 
-    static GroupChange ofLog(RocksLog log, Log.Batch batch) {
+    static GroupChange ofLog(Target log, Log.Batch batch) {
         GroupChange change = new GroupChange(log.number(), Bytes.EMPTY, batch);
         change.log = log;
         return change;
@@ -74,7 +85,7 @@ final class GroupChange {
 
     /** Returns the log of the group, if the change was created from it. */
     @Nullable
-    RocksLog log() {
+    Target log() {
         return log;
     }
 

@@ -51,7 +51,7 @@ public final class GroupRemoval {
             }
             return aside;
         } catch (IOException e) {
-            throw UnusableStorageException.of(directory, e);
+            throw Refusals.of(directory, e);
         }
     }
 
@@ -76,7 +76,7 @@ public final class GroupRemoval {
     private void copyOrDiscard(List<Path> parts) throws IOException {
         try {
             for (Path part : parts) {
-                if (!ClosedDirectory.isMissing(part)) {
+                if (!MissingFiles.isMissing(part)) {
                     copy(part);
                     DurableFiles.syncParent(copyOf(part));
                 }

@@ -42,7 +42,7 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
         try {
             return Optional.of(parse(directory, new String(content, StandardCharsets.UTF_8)));
         } catch (IllegalArgumentException e) {
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory, "its identity file STORAGE has an invalid value: " + ForeignText.reason(e));
         }
     }
@@ -69,13 +69,13 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
     private static Identity parse(Path directory, String text) throws UnusableStorageException {
         int end = text.lastIndexOf("crc32c ");
         if (end < 0 || !text.substring(end).equals("crc32c " + checksum(text.substring(0, end)) + "\n")) {
-            throw new UnusableStorageException(directory, "its identity file STORAGE is damaged (checksum mismatch)");
+            throw Refusals.damaged(directory, "its identity file STORAGE is damaged (checksum mismatch)");
         }
         List<String> lines = text.lines().toList();
         // The version comes first: a newer format may have other lines.
         int format = Integer.parseInt(field(directory, lines, 0, "consenso-storage"));
         if (format < 1 || format > FORMAT) {
-            throw new UnusableStorageException(
+            throw Refusals.of(
                     format < 1 ? Kind.DAMAGED : Kind.TOO_NEW,
                     directory,
                     "expected format version " + FORMAT + ", found " + format);
@@ -91,7 +91,7 @@ record Identity(int format, String clusterId, PeerId self, long storageId, long 
     private static String field(Path directory, List<String> lines, int line, String name)
             throws UnusableStorageException {
         if (line >= lines.size() || !lines.get(line).startsWith(name + " ")) {
-            throw new UnusableStorageException(directory, "its identity file STORAGE has no '" + name + "'");
+            throw Refusals.damaged(directory, "its identity file STORAGE has no '" + name + "'");
         }
         return lines.get(line).substring(name.length() + 1);
     }

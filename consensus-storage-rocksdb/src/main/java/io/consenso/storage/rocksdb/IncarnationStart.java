@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 record IncarnationStart(
         Path directory, StorageOpening.Opened opened, SpaceBudget budget, SegmentPool pool, Journal journal) {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
 
     /** More than a block of any file system. */
     private static final long IDENTITY_BYTES = 128 << 10;

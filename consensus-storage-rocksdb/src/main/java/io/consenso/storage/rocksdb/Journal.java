@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * StorageFullException}.
  */
 final class Journal implements Closeable {
-    static final int BLOCK = 4096;
-
     /** A larger buffer is used for one write only. */
     private static final int BUFFER_BYTES_KEPT = 8 << 20;
 
@@ -38,7 +36,7 @@ final class Journal implements Closeable {
     private ByteBuffer buffer = allocate(64 << 10);
 
     /** Call {@link #repeat} first. */
-    Journal(SegmentPool pool, Identity identity, boolean fsync, Recovery.Found found) throws IOException {
+    Journal(SegmentPool pool, Identity identity, boolean fsync, RecoveredJournal found) throws IOException {
         this.pool = pool;
         storageId = identity.storageId();
         incarnation = identity.incarnation();
@@ -54,11 +52,7 @@ final class Journal implements Closeable {
     }
 
     private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + BLOCK).alignedSlice(BLOCK);
-    }
-
-    static long roundUp(long bytes) {
-        return (bytes + BLOCK - 1) / BLOCK * BLOCK;
+        return ByteBuffer.allocateDirect(bytes + Blocks.BYTES).alignedSlice(Blocks.BYTES);
     }
 
     /** Returns the sequence number of the last record, which is on disk. */
@@ -106,7 +100,7 @@ final class Journal implements Closeable {
 
     /** Returns a buffer for a record with this content. Its limit is an upper bound of the record's length. */
     private ByteBuffer buffer(long contentMax) throws IOException {
-        long bytes = roundUp(JournalRecord.HEADER + contentMax);
+        long bytes = Blocks.roundUp(JournalRecord.HEADER + contentMax);
         if (bytes > 1 << 30) {
             throw new IOException("a write of " + contentMax + " bytes is too large");
         }
@@ -128,7 +122,7 @@ final class Journal implements Closeable {
         long left = current == null ? -1 : current.size() - position - record.limit();
         if (current == null
                 || left < 0
-                || (keepsEnd && left < current.size() / 64 / BLOCK * BLOCK && !pool.hasSpare())) {
+                || (keepsEnd && left < current.size() / 64 / Blocks.BYTES * Blocks.BYTES && !pool.hasSpare())) {
             current = pool.take(record.limit());
             use(current);
         }

@@ -27,7 +27,7 @@ record JournalRecord(
         Segment segment, long at, int length, long sequence, long incarnation, int checksum, boolean isValid) {
     static final int HEADER = 3 * Long.BYTES + 2 * Integer.BYTES;
     private static final int CHECKSUM = HEADER - Integer.BYTES;
-    private static final byte[] ZEROS = new byte[Journal.BLOCK];
+    private static final byte[] ZEROS = new byte[Blocks.BYTES];
     private static final int PIECE_BYTES = 256 << 10;
 
     /** Describes a record that is about to be written. Its {@link #content} cannot be read. */
@@ -43,7 +43,7 @@ record JournalRecord(
                 .putLong(2 * Long.BYTES, sequence)
                 .putInt(3 * Long.BYTES, end - HEADER);
         record.putInt(CHECKSUM, checksum(record, 0, end));
-        record.put(ZEROS, 0, Math.floorMod(-end, Journal.BLOCK)).flip();
+        record.put(ZEROS, 0, Math.floorMod(-end, Blocks.BYTES)).flip();
     }
 
     /** Returns the bits in which the stored checksum of the record that fills the buffer differs from that of its bytes. */
@@ -93,7 +93,7 @@ record JournalRecord(
 
     /** Returns the offset of the next record. */
     long end() {
-        return Journal.roundUp(at + HEADER + length);
+        return Blocks.roundUp(at + HEADER + length);
     }
 
     /** Reads the content again, and checks that it is the same. After a failed write, cache and disk may differ. */

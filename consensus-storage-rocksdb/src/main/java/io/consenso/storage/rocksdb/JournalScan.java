@@ -43,13 +43,13 @@ final class JournalScan {
             while (at < segment.size()) {
                 JournalRecord record = JournalRecord.read(reader, segment, at, storageId, from);
                 if (record == null) {
-                    at += Journal.BLOCK;
+                    at += Blocks.BYTES;
                 } else if (record.isValid()) {
                     scan.add(record);
                     at = record.end();
                 } else {
                     scan.invalid.add(record);
-                    at += Journal.BLOCK;
+                    at += Blocks.BYTES;
                 }
             }
         }

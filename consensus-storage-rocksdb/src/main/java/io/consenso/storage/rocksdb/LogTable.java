@@ -53,13 +53,13 @@ final class LogTable {
                 changedNames.put(change.group(), change.name());
                 setName(change.group(), change.name().toArray());
             }
-            RocksLog log = logOf(change);
+            GroupChange.Target log = logOf(change);
             if (log != null) {
                 log.stage(change);
             }
         }
         for (GroupChange change : changes) {
-            RocksLog log = logOf(change);
+            GroupChange.Target log = logOf(change);
             if (log != null) {
                 log.publish();
             }
@@ -67,8 +67,8 @@ final class LogTable {
         sequence = recordSequence;
     }
 
-    private @Nullable RocksLog logOf(GroupChange change) {
-        RocksLog known = change.log();
+    private GroupChange.@Nullable Target logOf(GroupChange change) {
+        GroupChange.Target known = change.log();
         return known != null ? known : logs.get(change.group());
     }
 

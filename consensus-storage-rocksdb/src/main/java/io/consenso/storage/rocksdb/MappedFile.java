@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * then the volume cannot be unmounted. Thread-safe, because an access after the end of the mapping would crash the JVM.
  */
 final class MappedFile implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
 
     /** From this version of Java on, a mapping can belong to an arena. Later ones warn about {@code Unsafe}. */
     private static final int ARENA_VERSION = 22;

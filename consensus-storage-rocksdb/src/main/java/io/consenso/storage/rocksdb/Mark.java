@@ -95,7 +95,7 @@ final class Mark implements Closeable {
 
     private static byte[] content(Path directory) throws IOException {
         if (isMissing(directory)) {
-            throw new UnusableStorageException(directory, "its file MARK is missing");
+            throw Refusals.damaged(directory, "its file MARK is missing");
         }
         try (InputStream in = Files.newInputStream(path(directory))) {
             return Arrays.copyOf(in.readNBytes(BYTES), BYTES);
@@ -105,7 +105,7 @@ final class Mark implements Closeable {
     private static long sequence(Path directory, byte[] content, long storageId) throws UnusableStorageException {
         long sequence = Math.max(slotValue(content, 0, storageId), slotValue(content, 1, storageId));
         if (sequence < 0) {
-            throw new UnusableStorageException(directory, "its file MARK is damaged or belongs to another storage");
+            throw Refusals.damaged(directory, "its file MARK is damaged or belongs to another storage");
         }
         return sequence;
     }

@@ -40,7 +40,7 @@ public final class NativeLibrary {
 
     static void requireSupported(Path directory, RocksDB.Version found) throws UnusableStorageException {
         if (Arrays.compare(numbers(found), numbers(OLDEST)) < 0) {
-            throw new UnusableStorageException(
+            throw Refusals.of(
                     Kind.WRONG_ROCKSDB,
                     directory,
                     "the class path has RocksDB " + found + ", but Consenso needs " + OLDEST + " or newer");

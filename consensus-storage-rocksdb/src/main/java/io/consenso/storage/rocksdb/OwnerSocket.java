@@ -131,7 +131,7 @@ final class OwnerSocket implements Closeable {
                 throw inUse(directory, other);
             }
             if (probe == Probe.NOT_PERMITTED) {
-                throw new UnusableStorageException(
+                throw Refusals.of(
                         Kind.NOT_PERMITTED,
                         directory,
                         "the socket " + other + " belongs to another user; delete it if its process has ended");
@@ -141,7 +141,7 @@ final class OwnerSocket implements Closeable {
     }
 
     private static UnusableStorageException inUse(Path directory, Path socket) {
-        return new UnusableStorageException(
+        return Refusals.of(
                 Kind.IN_USE, directory, "another process has it open and listens at " + socket);
     }
 

@@ -65,7 +65,7 @@ public final class ReadOnlyStorage implements Storage {
                 t.addSuppressed(e);
             }
             if (t instanceof IOException failure) {
-                throw UnusableStorageException.of(directory, failure);
+                throw Refusals.of(directory, failure);
             }
             throw t;
         }
@@ -194,7 +194,7 @@ public final class ReadOnlyStorage implements Storage {
             failure = requireNonNull(e.getCause());
         }
         if (!Diagnosis.isDamage(failure)) {
-            throw UnusableStorageException.of(directory, failure);
+            throw Refusals.of(directory, failure);
         }
         return Optional.of(Diagnosis.describe(failure));
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * per second and after each new file of the journal, so it needs no write, and it repeats each step that has failed.
  */
 final class Reclaimer implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SHORT_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 

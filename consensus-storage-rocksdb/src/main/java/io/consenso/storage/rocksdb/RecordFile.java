@@ -58,7 +58,7 @@ public record RecordFile(
     /** Reads the manifest that the file {@code CURRENT} in this directory names. Returns empty if there is none. */
     public static Optional<RecordFile> manifest(Path directory) throws IOException {
         String current = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
-        return current.matches("MANIFEST-[0-9]+\n") && !ClosedDirectory.isMissing(directory.resolve(current.strip()))
+        return current.matches("MANIFEST-[0-9]+\n") && !MissingFiles.isMissing(directory.resolve(current.strip()))
                 ? Optional.of(read(directory.resolve(current.strip())))
                 : Optional.empty();
     }

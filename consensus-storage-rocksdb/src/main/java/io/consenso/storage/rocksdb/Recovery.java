@@ -35,33 +35,12 @@ final class Recovery {
     }
 
     /**
-     * The journal after all checks.
-     *
-     * @param segments the segments that contain needed records or copies of them, in order
-     * @param last the last record, or null if there is none, for example in a new storage
-     * @param sequence the sequence number of the last record, or of the first one if there is none
-     * @param incarnation the highest incarnation of a record, even of a torn one, which a later write may complete
-     * @param stretches where the needed records and their copies are
-     */
-    record Found(
-            List<Segment> segments,
-            @Nullable JournalRecord last,
-            long sequence,
-            long incarnation,
-            List<Stretch> stretches) {
-        /** Returns an incarnation that no record has, so that the order of the copies of a record is known. */
-        long nextIncarnation(Identity stored) {
-            return 1 + Math.max(stored.incarnation(), incarnation);
-        }
-    }
-
-    /**
      * Reads the database and these segments. The last record is not applied yet, because it may be only in a cache, see
      * {@link Journal#repeat}.
      *
      * @param acknowledged the sequence number that the journal must reach
      */
-    Found read(List<Segment> segments, long acknowledged) throws IOException {
+    RecoveredJournal read(List<Segment> segments, long acknowledged) throws IOException {
         StorageRecord stored = storageRecord();
         new DatabaseReading(database, table).run();
         JournalScan scan = JournalScan.of(reader, segments, identity.storageId(), stored.from());
@@ -72,7 +51,7 @@ final class Recovery {
         check(scan.stretches(), chain, durable);
         List<Segment> needed = order(scan.stretches(), chain, stored.from());
         JournalRecord last = replay(chain);
-        return new Found(
+        return new RecoveredJournal(
                 needed,
                 last,
                 last == null ? stored.from() : last.sequence(),
@@ -83,11 +62,11 @@ final class Recovery {
     private StorageRecord storageRecord() throws IOException {
         byte[] found = database.get(StorageRecord.key());
         if (found == null) {
-            throw new UnusableStorageException(directory, "its log has lost the storage record");
+            throw Refusals.damaged(directory, "its log has lost the storage record");
         }
         StorageRecord record = StorageRecord.decode(found);
         if (record.storageId() != identity.storageId()) {
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory,
                     "expected the log of storage " + Long.toHexString(identity.storageId()) + ", found that of "
                             + Long.toHexString(record.storageId()));
@@ -102,19 +81,19 @@ final class Recovery {
     private void check(List<Stretch> all, RecordChain chain, long acknowledged) throws UnusableStorageException {
         if (!chain.gaps().isEmpty()) {
             RecordChain.Gap gap = chain.gaps().get(0);
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory, "its journal has lost the records from " + gap.first() + " to " + gap.last());
         }
         long incarnation = highestIncarnation(all);
         long ahead = incarnation - identity.incarnation();
         if (!all.isEmpty() && (ahead < 0 || (ahead > 1 && wasUsedAfterIdentity(all)))) {
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory,
                     "expected the log of incarnation " + identity.incarnation() + ", found that of " + incarnation
                             + ": one of them is an older copy");
         }
         if (chain.last() < acknowledged) {
-            throw new UnusableStorageException(
+            throw Refusals.damaged(
                     directory,
                     "its log has lost acknowledged writes: it ends at " + chain.last() + ", expected at least "
                             + acknowledged);
@@ -154,7 +133,7 @@ final class Recovery {
                 first.segment().setFirstSequence(first.sequence());
             } else if (previous == null || previous.segment() != first.segment() || previous.at() > first.at()) {
                 // Only an old copy is left, in a file that is being overwritten.
-                throw new UnusableStorageException(
+                throw Refusals.damaged(
                         directory, "its journal has lost the records before " + first.sequence());
             }
             previous = first;

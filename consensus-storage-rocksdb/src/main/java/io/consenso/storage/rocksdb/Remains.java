@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import java.util.Comparator;
 import io.consenso.Bytes;
 import io.consenso.Internal;
 import io.consenso.PeerId;
@@ -56,9 +57,11 @@ public record Remains(Optional<PeerId> self, List<Group> groups, boolean isCompl
     public static Remains read(Path directory) throws IOException {
         try (Resources resources = new Resources()) {
             resources.add(DirectoryLock.acquireForReading(directory));
-            return new RemainsReading(directory).run(resources);
+            RemainsReading.Result<Group> found = new RemainsReading(directory).run(resources, Group::new);
+            List<Group> sorted = found.groups().stream().sorted(Comparator.comparing(Group::name)).toList();
+            return new Remains(found.self(), sorted, found.isComplete());
         } catch (IOException e) {
-            throw UnusableStorageException.of(directory, e);
+            throw Refusals.of(directory, e);
         }
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.PeerId;
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.SnapshotMeta;
@@ -58,19 +59,32 @@ final class RemainsReading {
         this.directory = directory;
     }
 
-    Remains run(Resources resources) throws IOException {
+    /** Describes a group. The parameters are the components of {@code Remains.Group}. */
+    interface GroupFactory<G> {
+        G create(
+                String name,
+                Optional<Bytes> hardState,
+                boolean isCompacted,
+                Optional<SnapshotMeta> snapshot,
+                List<Entry> membershipEntries);
+    }
+
+    /** The components of {@code Remains}, with the groups in the order of their numbers. */
+    record Result<G>(Optional<PeerId> self, List<G> groups, boolean isComplete) {}
+
+    <G> Result<G> run(Resources resources, GroupFactory<G> factory) throws IOException {
         tolerate(() -> identity = Identity.read(directory).orElse(null));
         storageId = identity != null ? identity.storageId() : storageIdInMark();
         tolerate(() -> readDatabase(resources.add(StorageOpening.readDatabase(directory))));
         // A group gets its name in one record and its data in later ones. So one lost record cannot hide both.
         boolean isComplete = tolerate(this::readJournal) && hasBeginning && recordsLost <= 1;
         readSnapshots();
-        List<Remains.Group> named = new ArrayList<>();
+        List<G> named = new ArrayList<>();
         for (Found found : groups.values()) {
             byte[] name = found.name;
             isComplete &= name != null;
             if (name != null && !GroupNames.isRemoved(name)) {
-                named.add(new Remains.Group(
+                named.add(factory.create(
                         GroupNames.decode(name),
                         Optional.ofNullable(found.hardState),
                         found.isCompacted,
@@ -78,8 +92,7 @@ final class RemainsReading {
                         List.copyOf(found.membershipEntries.values())));
             }
         }
-        named.sort(Comparator.comparing(Remains.Group::name));
-        return new Remains(Optional.ofNullable(identity).map(Identity::self), named, isComplete && !named.isEmpty());
+        return new Result<>(Optional.ofNullable(identity).map(Identity::self), named, isComplete && !named.isEmpty());
     }
 
     /** Runs a step until it finds damage. Returns whether it found none. */
@@ -101,7 +114,7 @@ final class RemainsReading {
 
     /** If this id is damaged too, no record of the journal matches it. */
     private long storageIdInMark() throws IOException {
-        if (ClosedDirectory.isMissing(directory.resolve("MARK"))) {
+        if (MissingFiles.isMissing(directory.resolve("MARK"))) {
             return 0;
         }
         try (InputStream in = Files.newInputStream(directory.resolve("MARK"))) {
@@ -184,7 +197,7 @@ final class RemainsReading {
 
     private void readJournal() throws IOException {
         Path journal = directory.resolve("log").resolve("journal");
-        List<Segment> segments = ClosedDirectory.isMissing(journal) ? List.of() : SegmentPool.list(journal);
+        List<Segment> segments = MissingFiles.isMissing(journal) ? List.of() : SegmentPool.list(journal);
         JournalScan scan = JournalScan.of(reader, segments, storageId, from);
         long started = identity == null ? Long.MAX_VALUE : identity.incarnation();
         long acknowledged = Math.max(reached, Mark.readAny(directory));
@@ -258,7 +271,7 @@ final class RemainsReading {
 
     private static List<Path> list(Path parent, String glob) throws IOException {
         List<Path> paths = new ArrayList<>();
-        if (!ClosedDirectory.isMissing(parent)) {
+        if (!MissingFiles.isMissing(parent)) {
             try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, glob)) {
                 found.forEach(paths::add);
             }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The log of one group. Everything except the payloads is read from memory, without a lock. A payload is in the journal
  * or in RocksDB. The monitor of the {@link LogTable} guards all changes.
  */
-final class RocksLog implements Log {
+final class RocksLog implements Log, GroupChange.Target {
     private static final int READ_BYTES = 256 << 10;
 
     private final String group;
@@ -49,7 +49,8 @@ final class RocksLog implements Log {
         return group;
     }
 
-    int number() {
+    @Override
+    public int number() {
         return number;
     }
 
@@ -97,8 +98,8 @@ final class RocksLog implements Log {
         return Optional.ofNullable(damaged);
     }
 
-    /** Applies a change that is on disk. Readers see it after {@link #publish}. */
-    void stage(GroupChange change) {
+    @Override
+    public void stage(GroupChange change) {
         Log.Batch batch = change.batch();
         boolean isAppend = state.stage(batch);
         if (batch.truncateFrom().isPresent()) {
@@ -117,7 +118,8 @@ final class RocksLog implements Log {
         forgetDamage(0, state.stagedFloor());
     }
 
-    void publish() {
+    @Override
+    public void publish() {
         state.publish();
     }
 

@@ -92,19 +92,19 @@ public final class RocksStorage implements Storage {
     private RocksStorage(Path directory, PeerId self, RocksOptions options, Start start, Resources resources)
             throws IOException {
         this.directory = directory;
-        budget = new SpaceBudget(self + ": the disk of " + directory, start.volume(), options);
+        budget = new SpaceBudget(self + ": the disk of " + directory, start.volume(), spaceLimits(options));
         if (Files.notExists(directory.resolve("STORAGE"))) {
             budget.requireVolume(directory);
         }
         stateDisk = new StateVolume(budget, options.damageCheckInterval());
         this.resources = resources;
         StorageOpening opening = new StorageOpening(directory, self, options);
-        StorageOpening.Opened opened = opening.open(resources);
+        StorageOpening.Opened opened = opening.open(resources, RocksStorage::create);
         if (!start.acceptsDamage()) {
             opened.requireIntactEntries(directory);
         }
         Identity found = opened.identity();
-        Recovery.Found recovered = opened.journal();
+        RecoveredJournal recovered = opened.journal();
         mark = opened.mark();
         table = opened.table();
         identity = found.withIncarnation(Math.max(start.incarnationMin(), recovered.nextIncarnation(found)));
@@ -131,6 +131,10 @@ public final class RocksStorage implements Storage {
                 options.damageCheckInterval(),
                 "consenso-check-" + self));
         damageCheck.start();
+    }
+
+    static SpaceBudget.Limits spaceLimits(RocksOptions options) {
+        return new SpaceBudget.Limits(options.journalBytesMax(), options.freeBytesMin(), options.isFreeBytesMinSet());
     }
 
     /**
@@ -171,12 +175,12 @@ public final class RocksStorage implements Storage {
         } catch (ClosedByInterruptException e) {
             throw e;
         } catch (IOException e) {
-            throw UnusableStorageException.of(directory, e);
+            throw Refusals.of(directory, e);
         }
     }
 
     /** Creates an empty storage with this identity in a new directory. */
-    static RocksStorage create(Path directory, Identity identity, RocksOptions options) throws IOException {
+    private static RocksStorage create(Path directory, Identity identity, RocksOptions options) throws IOException {
         DurableFiles.createDirectories(directory);
         identity.withIncarnation(0).write(directory);
         return open(
@@ -534,7 +538,7 @@ public final class RocksStorage implements Storage {
     /** Call this with the lock held. */
     private void endSegment() throws IOException {
         refuseUnlessUsable();
-        Segment next = pool.take(Journal.BLOCK);
+        Segment next = pool.take(Blocks.BYTES);
         try {
             journal.use(next);
         } catch (IOException | RuntimeException | Error e) {

@@ -21,7 +21,7 @@ final class Segment {
 
     Segment(Path path, long length) {
         this.path = path;
-        size = length / Journal.BLOCK * Journal.BLOCK;
+        size = length / Blocks.BYTES * Blocks.BYTES;
     }
 
     /**

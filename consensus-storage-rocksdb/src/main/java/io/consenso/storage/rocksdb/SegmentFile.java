@@ -34,7 +34,7 @@ final class SegmentFile implements Closeable {
             return FileChannel.open(path, StandardOpenOption.WRITE);
         }
         try {
-            if (Files.getFileStore(path).getBlockSize() <= Journal.BLOCK) {
+            if (Files.getFileStore(path).getBlockSize() <= Blocks.BYTES) {
                 return FileChannel.open(
                         path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
             }

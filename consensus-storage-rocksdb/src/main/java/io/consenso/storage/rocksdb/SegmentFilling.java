@@ -55,10 +55,10 @@ final class SegmentFilling {
         segment.read(at, piece, bytes);
         BitSet empty = new BitSet();
         boolean isComplete = true;
-        for (int block = 0; block < bytes; block += Journal.BLOCK) {
-            if (Arrays.equals(piece, block, block + Journal.BLOCK, zeros, 0, Journal.BLOCK)) {
+        for (int block = 0; block < bytes; block += Blocks.BYTES) {
+            if (Arrays.equals(piece, block, block + Blocks.BYTES, zeros, 0, Blocks.BYTES)) {
                 boolean isFree = !isInRecord(at + block);
-                empty.set(block / Journal.BLOCK, isFree);
+                empty.set(block / Blocks.BYTES, isFree);
                 isComplete &= isFree;
             }
         }
@@ -67,8 +67,8 @@ final class SegmentFilling {
         }
         for (int from = empty.nextSetBit(0); from >= 0; ) {
             int to = empty.nextClearBit(from);
-            file.seek(at + (long) from * Journal.BLOCK);
-            file.write(zeros, 0, (to - from) * Journal.BLOCK);
+            file.seek(at + (long) from * Blocks.BYTES);
+            file.write(zeros, 0, (to - from) * Blocks.BYTES);
             from = empty.nextSetBit(to);
         }
         return isComplete;

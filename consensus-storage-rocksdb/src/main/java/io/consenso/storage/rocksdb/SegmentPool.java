@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  * is still needed of the oldest file to RocksDB. Each step may fail and be repeated. Thread-safe.
  */
 final class SegmentPool implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
 
     private final Path directory;
     private final boolean fsync;
     private final SpaceBudget budget;
     private final long segmentBytes;
-    private final Checkpoint checkpoint;
+    private final Checkpoints checkpoint;
     private final ThreadPoolExecutor executor;
 
     /** Segments that are needed, in the order of their records. The last one is being filled. Guarded by this. */
@@ -55,6 +55,23 @@ final class SegmentPool implements Closeable {
     private volatile @Nullable Runnable onGrowth;
     private int lastNumber;
 
+    /** Takes the needed entries out of segments, so that the pool can use them again. */
+    interface Checkpoints {
+        /**
+         * Returns how many of the first segments contain no needed entries. The last segment is not counted. The result may
+         * be too high if a log changes meanwhile; {@link #run} then moves these entries.
+         */
+        int countUnused(List<Segment> segments);
+
+        /**
+         * Moves what is needed of these segments to RocksDB.
+         *
+         * @param from the sequence number of the first record that remains
+         * @param use what happens to the segments afterwards
+         */
+        void run(List<Segment> leaving, long from, Use use) throws IOException;
+    }
+
     /**
      * Uses no segment with records again until {@link #start}.
      *
@@ -65,7 +82,7 @@ final class SegmentPool implements Closeable {
             Path directory,
             boolean fsync,
             SpaceBudget budget,
-            Checkpoint checkpoint,
+            Checkpoints checkpoint,
             String threadName,
             List<Segment> all,
             List<Segment> needed)
@@ -145,7 +162,7 @@ final class SegmentPool implements Closeable {
             return call(() -> onGrowth == null ? createFirst(bytes) : obtain(bytes));
         } catch (StorageFullException e) {
             hasRefused.set(true);
-            if (bytes > Journal.BLOCK || onGrowth == null) {
+            if (bytes > Blocks.BYTES || onGrowth == null) {
                 throw e;
             }
             // Elections, and with them queries, continue as long as there is any space.

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * new snapshot during a fetch, unless the log after the old snapshot is no longer needed.
  */
 final class SnapshotDirectory implements SnapshotStore, Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
 
     private final Path directory;
     private final SnapshotOwner owner;
@@ -56,7 +56,7 @@ final class SnapshotDirectory implements SnapshotStore, Closeable {
         this.log = log;
         this.reserve = reserve;
         this.isClosed = isClosed;
-        if (!ClosedDirectory.isMissing(directory) && Files.isDirectory(directory)) {
+        if (!MissingFiles.isMissing(directory) && Files.isDirectory(directory)) {
             if (!isClosed) {
                 deleteUnfinished();
             }

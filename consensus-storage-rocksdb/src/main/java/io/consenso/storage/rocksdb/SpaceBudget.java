@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class SpaceBudget {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Logging.NAME);
     private static final long MIB = 1L << 20;
 
     /** This holds the largest write of a node with default options, two files of the journal, and the reserve. */
@@ -42,31 +42,38 @@ final class SpaceBudget {
 
     private final String name;
     private final Volume volume;
-    private final RocksOptions options;
+    private final Limits limits;
     private final long segmentBytes;
     private volatile long totalBytes;
     private volatile long claimedBytes;
     private volatile boolean isEnough = true;
     private volatile long measuredAtNanos = System.nanoTime() - VALID_NANOS;
 
+    /**
+     * What the options say about space.
+     *
+     * @param isFreeBytesMinSet false if {@code freeBytesMin} is the default, which is less on a small volume
+     */
+    record Limits(long journalBytesMax, long freeBytesMin, boolean isFreeBytesMinSet) {}
+
     /** @param name the node and the directory, for messages */
-    SpaceBudget(String name, Volume volume, RocksOptions options) {
+    SpaceBudget(String name, Volume volume, Limits limits) {
         this.name = name;
         this.volume = volume;
-        this.options = options;
+        this.limits = limits;
         totalBytes = volume.totalBytes().getAsLong();
         // A power of two, because some file systems report a size that varies.
         long share = Long.highestOneBit(totalBytes) / SEGMENTS;
         long fitting = Math.max(share / 4, Math.min(SEGMENT_BYTES_MIN, share));
-        long bytes = Math.min(options.journalBytesMax() / SEGMENTS, Math.min(SEGMENT_BYTES_MAX, fitting));
-        segmentBytes = Math.max(1, bytes / Journal.BLOCK) * Journal.BLOCK;
+        long bytes = Math.min(limits.journalBytesMax() / SEGMENTS, Math.min(SEGMENT_BYTES_MAX, fitting));
+        segmentBytes = Math.max(1, bytes / Blocks.BYTES) * Blocks.BYTES;
     }
 
     /** Refuses a volume that is too small for a new storage, unless the options are made for it. */
     void requireVolume(Path directory) throws UnusableStorageException {
-        long needed = Math.min(VOLUME_BYTES_MIN, options.journalBytesMax());
-        if (totalBytes < needed && !options.isFreeBytesMinSet()) {
-            throw new UnusableStorageException(
+        long needed = Math.min(VOLUME_BYTES_MIN, limits.journalBytesMax());
+        if (totalBytes < needed && !limits.isFreeBytesMinSet()) {
+            throw Refusals.of(
                     UnusableStorageException.Kind.FULL,
                     directory,
                     "a new storage needs a volume of at least " + show(needed) + ", this one has " + show(totalBytes));
@@ -79,11 +86,11 @@ final class SpaceBudget {
     }
 
     long journalBytesMax() {
-        return Math.min(options.journalBytesMax(), totalBytes / 4);
+        return Math.min(limits.journalBytesMax(), totalBytes / 4);
     }
 
     private long reserveBytes() {
-        return options.isFreeBytesMinSet() ? options.freeBytesMin() : Math.min(options.freeBytesMin(), totalBytes / 8);
+        return limits.isFreeBytesMinSet() ? limits.freeBytesMin() : Math.min(limits.freeBytesMin(), totalBytes / 8);
     }
 
     /** Returns what snapshots must leave free. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.spi.Storage;
 import io.consenso.PeerId;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
 import io.consenso.storage.rocksdb.migration.Migration;
@@ -47,32 +48,37 @@ final class StorageOpening {
             Database database,
             LogTable table,
             List<Segment> segments,
-            Recovery.Found journal) {
+            RecoveredJournal journal) {
         /** Throws if an entry is damaged. Applies the last record, which may have deleted such an entry. */
         void requireIntactEntries(Path directory) throws IOException {
             applyLast(journal, table);
             for (RocksLog log : table.logs()) {
                 Optional<DamagedEntries> damaged = log.damage();
                 if (damaged.isPresent()) {
-                    throw new UnusableStorageException(directory, damaged.get().describe(log.group()));
+                    throw Refusals.damaged(directory, damaged.get().describe(log.group()));
                 }
             }
         }
     }
 
+    /** Creates the storage that a migration copies the data to. */
+    interface EmptyStorage {
+        Storage create(Path directory, Identity identity, RocksOptions options) throws IOException;
+    }
+
     /** Locks the directory, and reads and checks its log. Adds what must be closed to the resources. */
-    Opened open(Resources resources) throws IOException {
+    Opened open(Resources resources, EmptyStorage target) throws IOException {
         try {
             NativeLibrary.require(directory);
             resources.add(DirectoryLock.acquire(directory));
             requireLinkTargets();
-            Identity found = identify();
+            Identity found = identify(target);
             Mark mark = resources.add(Mark.open(directory, found.storageId()));
             Database database = resources.add(openDatabase(found));
             LogTable table = new LogTable(database);
             List<Segment> segments = SegmentPool.list(journal());
             requireWritable(segments);
-            Recovery.Found journal = new Recovery(directory, found, database, table).read(segments, mark.sequence());
+            RecoveredJournal journal = new Recovery(directory, found, database, table).read(segments, mark.sequence());
             if (options.fsync()) {
                 FoundFiles.sync(directory, segments, journal, mark);
             }
@@ -80,7 +86,7 @@ final class StorageOpening {
         } catch (ClosedByInterruptException e) {
             throw e;
         } catch (IOException e) {
-            throw UnusableStorageException.of(directory, e);
+            throw Refusals.of(directory, e);
         }
     }
 
@@ -92,21 +98,21 @@ final class StorageOpening {
         requireLinkTargets();
         if (identity.incarnation() == 0) {
             FirstStart.requireUnfinished(directory, journal(), identity);
-            throw new UnusableStorageException(Kind.NO_STORAGE, directory, "no node has completed a start with it");
+            throw Refusals.of(Kind.NO_STORAGE, directory, "no node has completed a start with it");
         }
         if (new Migration(directory, identity.storageId()).isUnfinished()) {
-            throw new UnusableStorageException(Kind.NEEDS_MIGRATION, directory, "its migration was interrupted");
+            throw Refusals.of(Kind.NEEDS_MIGRATION, directory, "its migration was interrupted");
         }
         long acknowledged = Mark.read(directory, identity.storageId());
         Database database = resources.add(readDatabase(directory));
         LogTable table = new LogTable(database);
-        List<Segment> segments = ClosedDirectory.isMissing(journal()) ? List.of() : SegmentPool.list(journal());
+        List<Segment> segments = MissingFiles.isMissing(journal()) ? List.of() : SegmentPool.list(journal());
         applyLast(new Recovery(directory, identity, database, table).read(segments, acknowledged), table);
         return table;
     }
 
     /** Applies the last record in its old place. Applying it again has the same result. */
-    static void applyLast(Recovery.Found journal, LogTable table) throws IOException {
+    static void applyLast(RecoveredJournal journal, LogTable table) throws IOException {
         JournalRecord last = journal.last();
         if (last != null) {
             table.apply(last.sequence(), last.changes(last.content(new SegmentReader(0))));
@@ -116,8 +122,8 @@ final class StorageOpening {
     /** The data behind a link without a target is not lost if its volume is only not mounted. */
     private void requireLinkTargets() throws IOException {
         for (Path part : List.of(log, journal(), rocks(directory), directory.resolve("snapshots"))) {
-            if (Files.isSymbolicLink(part) && ClosedDirectory.isMissing(part)) {
-                throw new UnusableStorageException(
+            if (Files.isSymbolicLink(part) && MissingFiles.isMissing(part)) {
+                throw Refusals.of(
                         Kind.NO_STORAGE, directory, "the target of the link " + part + " does not exist");
             }
         }
@@ -134,7 +140,7 @@ final class StorageOpening {
      * Reads and checks the directory's identity, or creates it. Migrates a directory of an older format. Call this with
      * the directory's lock held.
      */
-    private Identity identify() throws IOException {
+    private Identity identify(EmptyStorage target) throws IOException {
         Optional<Identity> found = Identity.read(directory);
         // A killed process may have left an identity file whose name is not durable.
         DurableFiles.syncDirectory(directory);
@@ -150,24 +156,24 @@ final class StorageOpening {
         }
         Migration migration = new Migration(directory, identity.storageId());
         if (identity.format() < Identity.FORMAT) {
-            migrate(migration, identity);
+            migrate(migration, identity, target);
         }
         migration.finish();
         return identity.withIncarnation(identity.incarnation());
     }
 
-    private void migrate(Migration migration, Identity old) throws UnusableStorageException {
+    private void migrate(Migration migration, Identity old, EmptyStorage target) throws UnusableStorageException {
         RocksOptions durable = options.toBuilder().fsync(true).build();
         try {
-            migration.run(old.incarnation(), copy -> RocksStorage.create(copy, old, durable));
+            migration.run(old.incarnation(), copy -> target.create(copy, old, durable));
         } catch (IOException e) {
-            throw UnusableStorageException.of(directory, e);
+            throw Refusals.of(directory, e);
         }
     }
 
     private void check(String what, String expected, String found) throws UnusableStorageException {
         if (!expected.equals(found)) {
-            throw new UnusableStorageException(
+            throw Refusals.of(
                     Kind.WRONG_IDENTITY,
                     directory,
                     "expected that of " + what + " '" + expected + "', found that of '" + found + "'");
@@ -177,7 +183,7 @@ final class StorageOpening {
     private Identity create() throws IOException {
         for (String leftover : new String[] {"log", "snapshots", "MARK"}) {
             if (Files.exists(directory.resolve(leftover))) {
-                throw new UnusableStorageException(
+                throw Refusals.damaged(
                         directory, "its identity file STORAGE is missing although '" + leftover + "' exists");
             }
         }
@@ -236,11 +242,11 @@ final class StorageOpening {
 
     private static void requireManifest(Path directory) throws IOException {
         Path rocks = DatabaseRebuild.locate(rocks(directory));
-        if (ClosedDirectory.isMissing(rocks.resolve("CURRENT"))) {
-            throw new UnusableStorageException(directory, "its log is missing, although the storage has been in use");
+        if (MissingFiles.isMissing(rocks.resolve("CURRENT"))) {
+            throw Refusals.damaged(directory, "its log is missing, although the storage has been in use");
         }
         if (RecordFile.manifest(rocks).filter(found -> !found.hangsRocksDb()).isEmpty()) {
-            throw new UnusableStorageException(directory, "the manifest of RocksDB is damaged or missing");
+            throw Refusals.damaged(directory, "the manifest of RocksDB is damaged or missing");
         }
     }
 

@@ -63,27 +63,11 @@ public final class UnusableStorageException extends IOException {
     private final Kind kind;
     private final String problem;
 
-    /** Reports proved damage. */
-    UnusableStorageException(Path directory, String problem) {
-        this(Kind.DAMAGED, directory, problem, null);
-    }
-
-    UnusableStorageException(Kind kind, Path directory, String problem) {
-        this(kind, directory, problem, null);
-    }
-
-    UnusableStorageException(Kind kind, Path directory, String problem, @Nullable Throwable cause) {
+    /** Creates the exception. The problem is one line, without the directory and without a final period. */
+    public UnusableStorageException(Kind kind, Path directory, String problem, @Nullable Throwable cause) {
         super("storage " + directory + " cannot be used: " + problem + ". " + kind.advice(), cause);
         this.kind = kind;
         this.problem = problem;
-    }
-
-    /** Returns the failure as an exception of the kind that its causes prove. */
-    static UnusableStorageException of(Path directory, Exception failure) {
-        return failure instanceof UnusableStorageException known
-                ? known
-                : new UnusableStorageException(
-                        Diagnosis.kind(failure), directory, Diagnosis.describe(failure), failure);
     }
 
     /** Returns why the directory cannot be opened. */

@@ -60,7 +60,7 @@ final class Damage {
 
     /** Writes a copy of the first block of the record. */
     static void writeBlock(Path file, long position, JournalRecord record) throws IOException {
-        byte[] block = new byte[Journal.BLOCK];
+        byte[] block = new byte[Blocks.BYTES];
         record.segment().read(record.at(), block, block.length);
         write(file, position, block);
     }

@@ -224,7 +224,7 @@ final class DamageMatrixTest {
             case STALE ->
                 Damage.writeBlock(
                         file,
-                        place / Journal.BLOCK * Journal.BLOCK,
+                        place / Blocks.BYTES * Blocks.BYTES,
                         copy.records().get(0));
             case SWAPPED -> Damage.swap(file, previousSegment(copy));
         }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The files of a small storage directory, in memory, by their relative paths. */
 record DiskImage(NavigableMap<String, byte[]> files) {
-    private static final byte[] ZEROS = new byte[Journal.BLOCK];
+    private static final byte[] ZEROS = new byte[Blocks.BYTES];
 
     /** Reads the directory of an open storage when its journal has no work in the background. */
     static DiskImage of(Path directory, RocksStorage storage) throws IOException {
@@ -82,7 +82,7 @@ record DiskImage(NavigableMap<String, byte[]> files) {
             return 1;
         }
         int count = 0;
-        if (part.getClass().getPackageName().equals(RocksStorage.class.getPackageName())) {
+        if (part.getClass().getPackageName().startsWith(RocksStorage.class.getPackageName())) {
             for (Field field : part.getClass().getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
                     count += awaitExecutors(field.get(part), seen);
@@ -121,8 +121,8 @@ record DiskImage(NavigableMap<String, byte[]> files) {
             Files.createDirectories(path.getParent());
             try (RandomAccessFile out = new RandomAccessFile(path.toFile(), "rw")) {
                 out.setLength(content.length);
-                for (int at = 0; at < content.length; at += Journal.BLOCK) {
-                    int bytes = Math.min(Journal.BLOCK, content.length - at);
+                for (int at = 0; at < content.length; at += Blocks.BYTES) {
+                    int bytes = Math.min(Blocks.BYTES, content.length - at);
                     if (!isSparse || !Arrays.equals(content, at, at + bytes, ZEROS, 0, bytes)) {
                         out.seek(at);
                         out.write(content, at, bytes);

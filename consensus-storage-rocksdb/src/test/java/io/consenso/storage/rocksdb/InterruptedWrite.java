@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record InterruptedWrite(String file, int at, int blocks, byte[] before, byte[] after) {
-    private static final int BLOCK = Journal.BLOCK;
+    private static final int BLOCK = Blocks.BYTES;
 
     /** Finds the only record that the second image has in addition. Adds its file to the first one if it is new. */
     static InterruptedWrite between(DiskImage before, DiskImage after) {

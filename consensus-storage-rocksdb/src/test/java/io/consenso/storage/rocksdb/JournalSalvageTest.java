@@ -101,7 +101,7 @@ final class JournalSalvageTest {
         JournalRecord torn = new CrashImage(directory).lastRecord();
         Damage.flipBitIn(directory, Writes.entry(15, 1).payload());
         Files.write(directory.resolve("MARK"), earlierMark);
-        byte[] tornBlock = new byte[Journal.BLOCK];
+        byte[] tornBlock = new byte[Blocks.BYTES];
         torn.segment().read(torn.at(), tornBlock, tornBlock.length);
         try (Storage storage = open()) {
             Writes.write(storage, Writes.vote("the vote"));
@@ -120,8 +120,8 @@ final class JournalSalvageTest {
 
     /** Returns a record with every part of a change, for two groups. */
     private byte[] record() throws IOException {
-        Segment segment = new Segment(directory.resolve("1"), Journal.BLOCK);
-        ByteBuffer buffer = ByteBuffer.allocate(Journal.BLOCK).position(JournalRecord.HEADER);
+        Segment segment = new Segment(directory.resolve("1"), Blocks.BYTES);
+        ByteBuffer buffer = ByteBuffer.allocate(Blocks.BYTES).position(JournalRecord.HEADER);
         for (int group = 1; group <= 2; group++) {
             List<Entry> entries = Writes.entries(5, 7, group);
             Log.Batch batch = new Log.Batch(

@@ -53,8 +53,8 @@ class PlatformTest {
     @Tag("process")
     void onMacOsEachWriteAndEachFileIsForced() throws IOException {
         List<RecordedEvent> forced = forcedOn(Platform.MAC_OS);
-        assertThat(forced).filteredOn(event -> isIn(event, SegmentFile.class)).hasSizeGreaterThanOrEqualTo(WRITES);
-        for (Class<?> writer : List.of(Identity.class, Mark.class, Segment.class, SnapshotWriting.class)) {
+        assertThat(forced).filteredOn(event -> isIn(event, "SegmentFile")).hasSizeGreaterThanOrEqualTo(WRITES);
+        for (String writer : List.of("Identity", "Mark", "Segment", "SnapshotWriting")) {
             assertThat(forced).as("%s", writer).anyMatch(event -> isIn(event, writer) && !isOfDirectory(event));
         }
         assertThat(forced).anyMatch(PlatformTest::isOfDirectory);
@@ -125,9 +125,9 @@ class PlatformTest {
         return Files.isDirectory(Path.of(force.getString("path")));
     }
 
-    private static boolean isIn(RecordedEvent force, Class<?> caller) {
+    private static boolean isIn(RecordedEvent force, String caller) {
         return force.getStackTrace().getFrames().stream()
-                .anyMatch(frame -> frame.getMethod().getType().getName().equals(caller.getName()));
+                .anyMatch(frame -> frame.getMethod().getType().getName().endsWith("." + caller));
     }
 
     private static void fill(Path data) throws IOException {

@@ -231,7 +231,7 @@ final class RocksStorageTest {
     }
 
     private static String directAndSyncedFlags(Path file) throws IOException {
-        assumeTrue(Files.getFileStore(file).getBlockSize() <= Journal.BLOCK, "needs small blocks");
+        assumeTrue(Files.getFileStore(file).getBlockSize() <= Blocks.BYTES, "needs small blocks");
         FileChannel channel;
         try {
             channel = FileChannel.open(

@@ -104,7 +104,7 @@ final class ScarceSpaceTest {
 
     private static void useUpJournal(RocksStorage storage) {
         assertThatThrownBy(() -> {
-                    for (int i = 0; i < VOLUME / Journal.BLOCK; i++) {
+                    for (int i = 0; i < VOLUME / Blocks.BYTES; i++) {
                         storage.write(List.of(next(storage, "g", 10)));
                     }
                 })

@@ -87,7 +87,7 @@ final class SpaceBudgetTest {
     @CsvSource({"96, 24, 4, 12", "128, 32, 4, 16", "512, 128, 8, 64", "1024, 256, 16, 64", "1000000, 256, 16, 64"})
     void theDefaultsFollowTheVolume(long volume, long journal, long segment, long reserve) {
         AtomicLong free = new AtomicLong(reserve * MIB);
-        SpaceBudget budget = new SpaceBudget("a", new Volume(() -> volume * MIB, free::get), RocksOptions.defaults());
+        SpaceBudget budget = new SpaceBudget("a", new Volume(() -> volume * MIB, free::get), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
         assertThat(budget.journalBytesMax()).isEqualTo(journal * MIB);
         assertThat(budget.segmentBytes()).isEqualTo(segment * MIB);
@@ -99,7 +99,7 @@ final class SpaceBudgetTest {
     @Test
     void commandsKeepClearOfTheSpaceThatACompactionNeeds() {
         SpaceBudget budget =
-                new SpaceBudget("a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksOptions.defaults());
+                new SpaceBudget("a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
         budget.claim(300 * MIB);
 
@@ -130,7 +130,7 @@ final class SpaceBudgetTest {
     void aReserveThatIsSetDoesNotFollowTheVolume() {
         RocksOptions options = RocksOptions.builder().freeBytesMin(64 * MIB).build();
 
-        assertThat(new SpaceBudget("a", new Volume(() -> 128 * MIB, () -> 63 * MIB), options).measure())
+        assertThat(new SpaceBudget("a", new Volume(() -> 128 * MIB, () -> 63 * MIB), RocksStorage.spaceLimits(options)).measure())
                 .isFalse();
     }
 
@@ -171,7 +171,7 @@ final class SpaceBudgetTest {
     @Test
     void smallWritesNeverUseTheReserve() throws IOException {
         try (RocksStorage storage = open(VOLUME, OPTIONS)) {
-            append(storage, "g", (int) (VOLUME / Journal.BLOCK), 8);
+            append(storage, "g", (int) (VOLUME / Blocks.BYTES), 8);
         }
         assertThat(leastFree).hasValueGreaterThan(VOLUME / 2);
     }
@@ -212,7 +212,7 @@ final class SpaceBudgetTest {
             storage.reclaim();
             usedByOthers.set(VOLUME - size("") - MIB);
             // Each takes a whole file, with entries that RocksDB has no room for.
-            append(storage, "g", 1, (int) MIB - 3 * Journal.BLOCK - KIB);
+            append(storage, "g", 1, (int) MIB - 3 * Blocks.BYTES - KIB);
             append(storage, "g", 1, (int) MIB - KIB);
             assertThatThrownBy(() -> append(storage, "g", 1, 200 * KIB)).isInstanceOf(StorageFullException.class);
 

@@ -113,7 +113,7 @@ final class TornWritesTest {
             Writes.write(storage, Writes.vote("acknowledged"));
         }
         JournalRecord acknowledged = new CrashImage(directory).lastRecord();
-        Damage.zero(acknowledged.segment().path(), acknowledged.at(), Journal.BLOCK);
+        Damage.zero(acknowledged.segment().path(), acknowledged.at(), Blocks.BYTES);
         DiskImage disk = DiskImage.of(directory);
         assertThat(dropped.arrive(disk)).isTrue();
         disk.restore(directory);
