@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Internal;
+import io.consenso.storage.rocksdb.internal.file.Platform;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -25,7 +26,7 @@ public final class DurableFiles {
     private DurableFiles() {}
 
     /** Replaces the content of the file. After a crash the file has either the old or the new content. */
-    static void replace(Path file, byte[] content) throws IOException {
+    public static void replace(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
             out.write(content);
@@ -41,14 +42,14 @@ public final class DurableFiles {
     }
 
     /** Completes a sync of this file, on a platform where that leaves the data in the cache of the drive. */
-    static void flushDrive(Path file) throws IOException {
+    public static void flushDrive(Path file) throws IOException {
         if (Platform.current().flushesOnlyByForce()) {
             sync(file, StandardOpenOption.WRITE);
         }
     }
 
     /** Makes the content of a file durable, also of one that is read-only. */
-    static void syncFile(Path file) throws IOException {
+    public static void syncFile(Path file) throws IOException {
         // Windows syncs only files that are open for writing.
         sync(file, Files.isWritable(file) ? StandardOpenOption.WRITE : StandardOpenOption.READ);
     }

@@ -5,6 +5,8 @@ package io.consenso.storage.rocksdb;
 import io.consenso.Internal;
 import io.consenso.spi.ProtobufVersion;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
+import io.consenso.storage.rocksdb.internal.file.Diagnosis;
+import io.consenso.storage.rocksdb.internal.file.Refusals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +67,7 @@ public final class NativeLibrary {
                 failure);
     }
 
-    static void load() {
+    public static void load() {
         // In this directory, the file has a fixed name, and the next process replaces it.
         if (System.getenv("ROCKSDB_SHAREDLIB_DIR") == null && RocksDB.rocksdbVersion() == null) {
             try {

@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
-import java.util.Comparator;
 import io.consenso.Bytes;
 import io.consenso.Internal;
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
 import io.consenso.spi.Entry;
+import io.consenso.storage.rocksdb.internal.directory.DirectoryLock;
+import io.consenso.storage.rocksdb.internal.file.Refusals;
+import io.consenso.storage.rocksdb.internal.file.Resources;
+import io.consenso.storage.rocksdb.internal.opening.RemainsReading;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,7 +62,9 @@ public record Remains(Optional<PeerId> self, List<Group> groups, boolean isCompl
         try (Resources resources = new Resources()) {
             resources.add(DirectoryLock.acquireForReading(directory));
             RemainsReading.Result<Group> found = new RemainsReading(directory).run(resources, Group::new);
-            List<Group> sorted = found.groups().stream().sorted(Comparator.comparing(Group::name)).toList();
+            List<Group> sorted = found.groups().stream()
+                    .sorted(Comparator.comparing(Group::name))
+                    .toList();
             return new Remains(found.self(), sorted, found.isComplete());
         } catch (IOException e) {
             throw Refusals.of(directory, e);

@@ -27,7 +27,7 @@ public final class SnapshotNames {
 
     private SnapshotNames() {}
 
-    static String of(SnapshotMeta meta) {
+    public static String of(SnapshotMeta meta) {
         return String.format(Locale.ROOT, "%020d-%020d%s", meta.index(), meta.epoch(), SUFFIX);
     }
 

@@ -2,6 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.internal.directory.Identity;
+import io.consenso.storage.rocksdb.internal.journal.JournalRecord;
+import io.consenso.storage.rocksdb.internal.journal.JournalScan;
+import io.consenso.storage.rocksdb.internal.journal.Segment;
+import io.consenso.storage.rocksdb.internal.journal.SegmentPool;
+import io.consenso.storage.rocksdb.internal.journal.SegmentReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,16 +17,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A copy of a storage directory in use. It has the files that would remain if the process were killed now. */
-record CrashImage(Path directory) {
+public record CrashImage(Path directory) {
     /** The files of the journal have 16 KiB, so after few writes some entries are in RocksDB. */
-    static final RocksOptions SMALL =
+    public static final RocksOptions SMALL =
             RocksOptions.builder().journalBytesMax(256 << 10).build();
 
     /** The files of the journal have 1 MiB. */
-    static final RocksOptions LARGE =
+    public static final RocksOptions LARGE =
             RocksOptions.builder().journalBytesMax(16 << 20).build();
 
-    static CrashImage take(Path source, Path target) throws IOException {
+    public static CrashImage take(Path source, Path target) throws IOException {
         awaitCheckpoints();
         List<Path> files;
         try (Stream<Path> found = Files.walk(source)) {
@@ -47,7 +53,7 @@ record CrashImage(Path directory) {
     }
 
     /** Returns all valid records of the journal in their order. */
-    List<JournalRecord> records() throws IOException {
+    public List<JournalRecord> records() throws IOException {
         long storageId = Identity.read(directory).orElseThrow().storageId();
         List<JournalRecord> records = new ArrayList<>();
         SegmentReader reader = new SegmentReader(64 << 10);
@@ -65,17 +71,17 @@ record CrashImage(Path directory) {
         return records;
     }
 
-    JournalRecord lastRecord() throws IOException {
+    public JournalRecord lastRecord() throws IOException {
         List<JournalRecord> records = records();
         return records.get(records.size() - 1);
     }
 
     /** Returns the file of the journal that has the last record. */
-    Path journal() throws IOException {
+    public Path journal() throws IOException {
         return lastRecord().segment().path();
     }
 
-    List<Path> files() throws IOException {
+    public List<Path> files() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> !file.getFileName().toString().startsWith("LO"))

@@ -3,17 +3,20 @@
 package io.consenso.storage.rocksdb;
 
 import io.consenso.Bytes;
+import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.storage.rocksdb.internal.journal.JournalRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Damages files. */
-final class Damage {
+public final class Damage {
     private Damage() {}
 
-    static void flipBit(Path file, long position) throws IOException {
+    public static void flipBit(Path file, long position) throws IOException {
         try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
             f.seek(position);
             int b = f.read();
@@ -23,7 +26,7 @@ final class Damage {
     }
 
     /** Flips a bit in each copy of these bytes in the log of a storage. */
-    static void flipBitIn(Path directory, Bytes wanted) throws IOException {
+    public static void flipBitIn(Path directory, Bytes wanted) throws IOException {
         String text = new String(wanted.toArray(), StandardCharsets.ISO_8859_1);
         int flipped = 0;
         for (Path file : new CrashImage(directory.resolve("log")).files()) {
@@ -38,20 +41,20 @@ final class Damage {
         }
     }
 
-    static void truncate(Path file, long length) throws IOException {
+    public static void truncate(Path file, long length) throws IOException {
         try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
             f.setLength(length);
         }
     }
 
-    static void append(Path file, byte[] bytes) throws IOException {
+    public static void append(Path file, byte[] bytes) throws IOException {
         try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
             f.seek(f.length());
             f.write(bytes);
         }
     }
 
-    static void write(Path file, long position, byte[] bytes) throws IOException {
+    public static void write(Path file, long position, byte[] bytes) throws IOException {
         try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
             f.seek(position);
             f.write(bytes);
@@ -71,10 +74,18 @@ final class Damage {
         Files.move(temporary, other);
     }
 
-    static void zero(Path file, long from, int length) throws IOException {
+    public static void zero(Path file, long from, int length) throws IOException {
         try (RandomAccessFile f = new RandomAccessFile(file.toFile(), "rw")) {
             f.seek(from);
             f.write(new byte[length]);
         }
+    }
+
+    /** Appends the right checksum, as a faulty writer would. */
+    public static byte[] withChecksum(byte[] bytes) {
+        return ByteBuffer.allocate(bytes.length + Integer.BYTES)
+                .put(bytes)
+                .putInt(Bytes.wrap(bytes).crc32c())
+                .array();
     }
 }

@@ -13,6 +13,8 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
 import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.storage.rocksdb.internal.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -18,11 +18,11 @@ import java.util.Map;
  * @param on only calls on files whose path contains this text fail; empty for all files. If it ends with {@code $}, the
  *     path must end with it
  */
-record DiskFault(long seed, int powerAt, boolean pagesReorder, Kind kind, int at, int count, String on) {
-    static final int ALL = Integer.MAX_VALUE;
+public record DiskFault(long seed, int powerAt, boolean pagesReorder, Kind kind, int at, int count, String on) {
+    public static final int ALL = Integer.MAX_VALUE;
 
     /** A kind of call that fails. */
-    enum Kind {
+    public enum Kind {
         NONE,
         /** A sync fails with EIO. The unsynced data is lost but counts as synced, as on Linux. */
         FSYNC,
@@ -42,23 +42,23 @@ record DiskFault(long seed, int powerAt, boolean pagesReorder, Kind kind, int at
         DIRECT
     }
 
-    static DiskFault none(long seed) {
+    public static DiskFault none(long seed) {
         return new DiskFault(seed, 0, false, Kind.NONE, 0, 0, "");
     }
 
-    DiskFault withPowerAt(int change) {
+    public DiskFault withPowerAt(int change) {
         return new DiskFault(seed, change, pagesReorder, kind, at, count, on);
     }
 
-    DiskFault withPagesReorder() {
+    public DiskFault withPagesReorder() {
         return new DiskFault(seed, powerAt, true, kind, at, count, on);
     }
 
-    DiskFault withFailing(Kind what, int first, int many) {
+    public DiskFault withFailing(Kind what, int first, int many) {
         return new DiskFault(seed, powerAt, pagesReorder, what, first, many, on);
     }
 
-    DiskFault withFailingOn(String pathPart) {
+    public DiskFault withFailingOn(String pathPart) {
         return new DiskFault(seed, powerAt, pagesReorder, kind, at, count, pathPart);
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.internal.file.Blocks;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -22,11 +23,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
 
 /** The files of a small storage directory, in memory, by their relative paths. */
-record DiskImage(NavigableMap<String, byte[]> files) {
+public record DiskImage(NavigableMap<String, byte[]> files) {
     private static final byte[] ZEROS = new byte[Blocks.BYTES];
 
     /** Reads the directory of an open storage when its journal has no work in the background. */
-    static DiskImage of(Path directory, RocksStorage storage) throws IOException {
+    public static DiskImage of(Path directory, RocksStorage storage) throws IOException {
         awaitIdle(storage);
         while (true) {
             try {
@@ -45,7 +46,7 @@ record DiskImage(NavigableMap<String, byte[]> files) {
     }
 
     /** Reads the directory of a closed storage. */
-    static DiskImage of(Path directory) throws IOException {
+    public static DiskImage of(Path directory) throws IOException {
         NavigableMap<String, byte[]> files = new TreeMap<>();
         for (Path file : list(directory)) {
             files.put(directory.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
@@ -62,7 +63,7 @@ record DiskImage(NavigableMap<String, byte[]> files) {
     }
 
     /** Waits until the threads of the storage have done what they were given. */
-    static void awaitIdle(RocksStorage storage) {
+    public static void awaitIdle(RocksStorage storage) {
         try {
             if (awaitExecutors(storage, Collections.newSetFromMap(new IdentityHashMap<>())) == 0) {
                 throw new AssertionError("the storage has no executor");
@@ -97,7 +98,7 @@ record DiskImage(NavigableMap<String, byte[]> files) {
     }
 
     /** Gives the directory this content. Does not touch files that have it already. */
-    void restore(Path directory) throws IOException {
+    public void restore(Path directory) throws IOException {
         DiskImage found = of(directory);
         for (String name : found.files.keySet()) {
             if (!files.containsKey(name)) {
@@ -112,7 +113,7 @@ record DiskImage(NavigableMap<String, byte[]> files) {
     }
 
     /** Replaces the directory with new files, as {@code cp} writes them. A sparse copy has holes in place of zeros. */
-    void copyTo(Path directory, boolean isSparse) throws IOException {
+    public void copyTo(Path directory, boolean isSparse) throws IOException {
         DurableFiles.deleteTree(directory);
         Files.createDirectories(directory);
         for (var file : files.entrySet()) {

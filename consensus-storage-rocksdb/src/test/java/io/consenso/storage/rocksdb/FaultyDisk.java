@@ -20,7 +20,7 @@ import org.rocksdb.util.Environment;
  * support custom file systems. The library replaces functions of the C library, so it affects RocksDB's native code and
  * the JDK.
  */
-final class FaultyDisk {
+public final class FaultyDisk {
     /** The exit code of a process after a simulated power failure. */
     static final int POWER_FAILED = 99;
 
@@ -38,7 +38,7 @@ final class FaultyDisk {
      * Compiles the library. Skips the test if the system is not Linux or has no C compiler. In CI, a Linux system
      * without a compiler is a failure.
      */
-    static FaultyDisk require() throws IOException, InterruptedException {
+    public static FaultyDisk require() throws IOException, InterruptedException {
         boolean isLinux = System.getProperty("os.name").equals("Linux");
         Assumptions.assumeTrue(isLinux, "storage faults below RocksDB need Linux (LD_PRELOAD): skipped");
         boolean hasCompiler = hasCompiler();
@@ -123,10 +123,10 @@ final class FaultyDisk {
      * @param lines the lines that it printed
      * @param report the faults that the faulty disk reported
      */
-    record Outcome(int exit, List<String> lines, List<String> report) {}
+    public record Outcome(int exit, List<String> lines, List<String> report) {}
 
     /** Runs the main class until it ends, with a faulty disk for this directory. The directory must be a real path. */
-    Outcome run(Path directory, DiskFault fault, Class<?> main, String... arguments)
+    public Outcome run(Path directory, DiskFault fault, Class<?> main, String... arguments)
             throws IOException, InterruptedException {
         Path removed = directory.resolveSibling(directory.getFileName() + ".removed");
         Path report = directory.resolveSibling(directory.getFileName() + ".report");

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb;
 
+import io.consenso.storage.rocksdb.internal.file.Blocks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,11 +19,11 @@ import java.util.zip.CRC32C;
  * @param after the content of the file after the complete write
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record InterruptedWrite(String file, int at, int blocks, byte[] before, byte[] after) {
+public record InterruptedWrite(String file, int at, int blocks, byte[] before, byte[] after) {
     private static final int BLOCK = Blocks.BYTES;
 
     /** Finds the only record that the second image has in addition. Adds its file to the first one if it is new. */
-    static InterruptedWrite between(DiskImage before, DiskImage after) {
+    public static InterruptedWrite between(DiskImage before, DiskImage after) {
         List<InterruptedWrite> found = new ArrayList<>();
         after.journal().forEach((name, content) -> {
             byte[] old = Arrays.copyOf(before.files().getOrDefault(name, new byte[0]), content.length);
@@ -55,12 +56,12 @@ record InterruptedWrite(String file, int at, int blocks, byte[] before, byte[] a
     }
 
     /** Puts the selected blocks on the disk. */
-    void keep(DiskImage disk, IntPredicate isSelected) {
+    public void keep(DiskImage disk, IntPredicate isSelected) {
         copy(after, disk, isSelected);
     }
 
     /** Lets all blocks arrive late, unless the place was written meanwhile. A disk keeps the order of such writes. */
-    boolean arrive(DiskImage disk) {
+    public boolean arrive(DiskImage disk) {
         byte[] now = disk.files().get(file);
         if (now == null || now.length != after.length) {
             return false;
@@ -77,7 +78,7 @@ record InterruptedWrite(String file, int at, int blocks, byte[] before, byte[] a
     }
 
     /** Removes the selected blocks of a write that was only in the cache, unless the place was written meanwhile. */
-    boolean lose(DiskImage disk, IntPredicate isSelected) {
+    public boolean lose(DiskImage disk, IntPredicate isSelected) {
         byte[] now = disk.files().get(file);
         int end = at + blocks * BLOCK;
         if (now == null || now.length != after.length || !Arrays.equals(now, at, end, after, at, end)) {

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A separate process that opens a storage and prints the result, or writes until it is killed. */
-final class OtherProcess {
+public final class OtherProcess {
     private OtherProcess() {}
 
-    static Process start(String what, Path directory) throws IOException {
+    public static Process start(String what, Path directory) throws IOException {
         return start(what, directory, Path.of(System.getProperty("java.io.tmpdir")));
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The power fails at random file calls, several times in the same directory, also while the storage opens. The storage
  * must open each time and have everything that it acknowledged. Before some starts, the directory is copied without a
- * sync. {@link InterruptedStartsTest} combines the remains of many more starts.
+ * sync. {@code InterruptedStartsTest} combines the remains of many more starts.
  *
  * <p>{@code -Dconsenso.seeds=N} runs more seeds, and {@code -Dconsenso.seed=S} runs one seed. A seed determines the
  * steps and the file call at which the power fails. The progress of RocksDB's background threads may still differ.

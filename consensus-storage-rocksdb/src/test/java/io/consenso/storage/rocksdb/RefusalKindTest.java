@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.storage.rocksdb.UnusableStorageException.Kind;
+import io.consenso.storage.rocksdb.internal.directory.OwnerSocket;
+import io.consenso.storage.rocksdb.internal.file.Diagnosis;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

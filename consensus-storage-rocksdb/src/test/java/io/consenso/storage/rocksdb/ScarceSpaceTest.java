@@ -10,6 +10,8 @@ import io.consenso.PeerId;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
+import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.storage.rocksdb.internal.space.Volume;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,6 +11,10 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.spi.StorageFullException;
+import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
+import io.consenso.storage.rocksdb.internal.space.Volume;
+import io.consenso.storage.rocksdb.internal.table.RocksLog;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -87,7 +91,8 @@ final class SpaceBudgetTest {
     @CsvSource({"96, 24, 4, 12", "128, 32, 4, 16", "512, 128, 8, 64", "1024, 256, 16, 64", "1000000, 256, 16, 64"})
     void theDefaultsFollowTheVolume(long volume, long journal, long segment, long reserve) {
         AtomicLong free = new AtomicLong(reserve * MIB);
-        SpaceBudget budget = new SpaceBudget("a", new Volume(() -> volume * MIB, free::get), RocksStorage.spaceLimits(RocksOptions.defaults()));
+        SpaceBudget budget = new SpaceBudget(
+                "a", new Volume(() -> volume * MIB, free::get), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
         assertThat(budget.journalBytesMax()).isEqualTo(journal * MIB);
         assertThat(budget.segmentBytes()).isEqualTo(segment * MIB);
@@ -98,8 +103,8 @@ final class SpaceBudgetTest {
 
     @Test
     void commandsKeepClearOfTheSpaceThatACompactionNeeds() {
-        SpaceBudget budget =
-                new SpaceBudget("a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
+        SpaceBudget budget = new SpaceBudget(
+                "a", new Volume(() -> 800 * MIB, () -> 350 * MIB), RocksStorage.spaceLimits(RocksOptions.defaults()));
 
         budget.claim(300 * MIB);
 
@@ -130,7 +135,8 @@ final class SpaceBudgetTest {
     void aReserveThatIsSetDoesNotFollowTheVolume() {
         RocksOptions options = RocksOptions.builder().freeBytesMin(64 * MIB).build();
 
-        assertThat(new SpaceBudget("a", new Volume(() -> 128 * MIB, () -> 63 * MIB), RocksStorage.spaceLimits(options)).measure())
+        assertThat(new SpaceBudget("a", new Volume(() -> 128 * MIB, () -> 63 * MIB), RocksStorage.spaceLimits(options))
+                        .measure())
                 .isFalse();
     }
 

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The expected content of a storage: the simplest implementation of {@link Storage#write}. Immutable. */
-record StoredModel(Map<String, Group> groups) {
-    static final List<String> GROUPS = List.of("a", "b", "c");
-    static final StoredModel EMPTY = of(Group.EMPTY);
+public record StoredModel(Map<String, Group> groups) {
+    public static final List<String> GROUPS = List.of("a", "b", "c");
+    public static final StoredModel EMPTY = of(Group.EMPTY);
 
     /**
      * The expected content of one group.
@@ -31,7 +31,7 @@ record StoredModel(Map<String, Group> groups) {
      * @param entries the entries by index
      * @param snapshot the newest snapshot
      */
-    record Group(
+    public record Group(
             Optional<Bytes> hardState,
             LogPosition floor,
             NavigableMap<Long, Entry> entries,
@@ -44,7 +44,7 @@ record StoredModel(Map<String, Group> groups) {
             return new Group(log.hardState(), log.floor(), entries, snapshot);
         }
 
-        long last() {
+        public long last() {
             return entries.isEmpty() ? floor.index() : entries.lastKey();
         }
 
@@ -99,7 +99,7 @@ record StoredModel(Map<String, Group> groups) {
     }
 
     /** Reads the content of the storage. */
-    static StoredModel read(Storage storage) {
+    public static StoredModel read(Storage storage) {
         Map<String, Group> groups = new LinkedHashMap<>();
         for (String name : GROUPS) {
             groups.put(name, Group.of(storage.log(name), storage.snapshots(name).latest()));
@@ -107,11 +107,11 @@ record StoredModel(Map<String, Group> groups) {
         return new StoredModel(groups);
     }
 
-    Group group(String name) {
+    public Group group(String name) {
         return Objects.requireNonNull(groups.get(name));
     }
 
-    StoredModel with(List<GroupBatch> batches) {
+    public StoredModel with(List<GroupBatch> batches) {
         StoredModel changed = this;
         for (GroupBatch batch : batches) {
             changed = changed.with(batch.group(), changed.group(batch.group()).with(batch.batch()));

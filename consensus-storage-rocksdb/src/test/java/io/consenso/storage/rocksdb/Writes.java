@@ -18,42 +18,42 @@ import java.util.stream.LongStream;
 /**
  * Writes entries to a storage. The payload of each entry depends only on its index and epoch, so a reader can check it.
  */
-final class Writes {
-    static final String GROUP = "g";
+public final class Writes {
+    public static final String GROUP = "g";
 
     private Writes() {}
 
-    static Entry entry(long index, long epoch) {
+    public static Entry entry(long index, long epoch) {
         byte[] payload = new byte[100 + (int) (index % 60)];
         new Random(index * 31 + epoch).nextBytes(payload);
         return new Entry(index, epoch, Entry.Kind.COMMANDS, Bytes.wrap(payload));
     }
 
-    static List<Entry> entries(long from, long toExclusive, long epoch) {
+    public static List<Entry> entries(long from, long toExclusive, long epoch) {
         return LongStream.range(from, toExclusive)
                 .mapToObj(index -> entry(index, epoch))
                 .toList();
     }
 
-    static Log.Batch put(List<Entry> entries) {
+    public static Log.Batch put(List<Entry> entries) {
         return new Log.Batch(Optional.empty(), OptionalLong.empty(), entries, Optional.empty());
     }
 
-    static Log.Batch vote(String vote) {
+    public static Log.Batch vote(String vote) {
         return new Log.Batch(Optional.of(Bytes.ofUtf8(vote)), OptionalLong.empty(), List.of(), Optional.empty());
     }
 
-    static Log.Batch compact(long index, long epoch) {
+    public static Log.Batch compact(long index, long epoch) {
         return new Log.Batch(
                 Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(new LogPosition(index, epoch)));
     }
 
-    static void write(Storage storage, Log.Batch batch) throws IOException {
+    public static void write(Storage storage, Log.Batch batch) throws IOException {
         storage.write(List.of(new GroupBatch(GROUP, batch)));
     }
 
     /** Writes the entries in this range, ten per write. */
-    static void append(Storage storage, long from, long toExclusive) throws IOException {
+    public static void append(Storage storage, long from, long toExclusive) throws IOException {
         for (long first = from; first < toExclusive; first += 10) {
             write(storage, put(entries(first, Math.min(first + 10, toExclusive), 1)));
         }

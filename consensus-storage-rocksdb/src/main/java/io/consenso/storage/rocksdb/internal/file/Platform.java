@@ -1,0 +1,47 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.file;
+
+/** The differences between operating systems in making data durable. RocksDB handles them itself for its files. */
+public enum Platform {
+    /** Linux, and any system that is not named here. Each sync and each write with {@code O_DSYNC} flushes the drive. */
+    LINUX,
+
+    /**
+     * {@code fsync}, {@code msync} and {@code O_DSYNC} leave the data in the cache of the drive. Only {@code F_FULLFSYNC}
+     * flushes it, and the JDK calls that only in the {@code force} of a channel.
+     */
+    MAC_OS,
+
+    /** The JDK cannot open a directory as a channel. */
+    WINDOWS;
+
+    private static volatile Platform current = named(System.getProperty("os.name", ""));
+
+    /** Returns the platform for a value of the property {@code os.name}. */
+    static Platform named(String name) {
+        if (name.startsWith("Mac") || name.startsWith("Darwin")) {
+            return MAC_OS;
+        }
+        return name.startsWith("Windows") ? WINDOWS : LINUX;
+    }
+
+    public static Platform current() {
+        return current;
+    }
+
+    /** Makes this JVM use the calls of another platform, for tests. Returns the former one. */
+    static Platform use(Platform next) {
+        Platform former = current;
+        current = next;
+        return former;
+    }
+
+    public boolean flushesOnlyByForce() {
+        return this == MAC_OS;
+    }
+
+    public boolean syncsDirectories() {
+        return this != WINDOWS;
+    }
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Holds what all parts need to use files, and to tell why a use has failed. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.file;
+
+import org.jspecify.annotations.NullMarked;

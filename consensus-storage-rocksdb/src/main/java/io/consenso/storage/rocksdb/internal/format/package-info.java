@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Encodes the keys, names and records that the journal and RocksDB store. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.format;
+
+import org.jspecify.annotations.NullMarked;

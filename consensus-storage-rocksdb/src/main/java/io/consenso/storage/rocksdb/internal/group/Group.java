@@ -1,0 +1,27 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.internal.group;
+
+import io.consenso.spi.Storage;
+import io.consenso.storage.rocksdb.internal.format.DamagedEntries;
+import io.consenso.storage.rocksdb.internal.snapshot.SnapshotDirectory;
+import io.consenso.storage.rocksdb.internal.table.RocksLog;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The data of one group in a storage. */
+public record Group(RocksLog log, SnapshotDirectory snapshots) {
+    /** Returns the damage that opening and reading have found so far. */
+    public Optional<Storage.Damage> damage() {
+        Optional<String> inSnapshot = snapshots.damage();
+        Optional<DamagedEntries> inLog = log.damage();
+        if (inSnapshot.isEmpty() && inLog.isEmpty()) {
+            return Optional.empty();
+        }
+        String cause = Stream.concat(inSnapshot.stream(), inLog.stream().map(entries -> entries.describe(log.group())))
+                .collect(Collectors.joining("; "));
+        return Optional.of(new Storage.Damage(
+                cause, inSnapshot.isPresent(), inLog.map(DamagedEntries::last).orElse(0L)));
+    }
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Registers the groups of an open storage, and writes their changes. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.group;
+
+import org.jspecify.annotations.NullMarked;

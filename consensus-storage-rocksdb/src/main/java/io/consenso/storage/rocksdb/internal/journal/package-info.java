@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Appends changes to the files of the journal, and reads them again. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.journal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Stores the snapshots of a group as files. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.snapshot;
+
+import org.jspecify.annotations.NullMarked;

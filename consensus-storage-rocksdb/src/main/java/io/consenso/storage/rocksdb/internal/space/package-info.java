@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Divides the free space of the volume. */
+@NullMarked
+package io.consenso.storage.rocksdb.internal.space;
+
+import org.jspecify.annotations.NullMarked;
