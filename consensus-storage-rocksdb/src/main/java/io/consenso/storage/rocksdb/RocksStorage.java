@@ -4,7 +4,6 @@ package io.consenso.storage.rocksdb;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
-import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.StateDisk;
@@ -12,21 +11,16 @@ import io.consenso.spi.Storage;
 import io.consenso.spi.StorageFullException;
 import io.consenso.storage.rocksdb.internal.directory.ClosedDirectory;
 import io.consenso.storage.rocksdb.internal.directory.Identity;
-import io.consenso.storage.rocksdb.internal.directory.Mark;
-import io.consenso.storage.rocksdb.internal.file.Blocks;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
 import io.consenso.storage.rocksdb.internal.file.Resources;
-import io.consenso.storage.rocksdb.internal.format.GroupNames;
 import io.consenso.storage.rocksdb.internal.group.Group;
-import io.consenso.storage.rocksdb.internal.journal.GroupChange;
+import io.consenso.storage.rocksdb.internal.group.GroupRegistry;
+import io.consenso.storage.rocksdb.internal.group.LogWriter;
 import io.consenso.storage.rocksdb.internal.journal.Journal;
 import io.consenso.storage.rocksdb.internal.journal.RecoveredJournal;
-import io.consenso.storage.rocksdb.internal.journal.Segment;
 import io.consenso.storage.rocksdb.internal.journal.SegmentPool;
 import io.consenso.storage.rocksdb.internal.opening.IncarnationStart;
 import io.consenso.storage.rocksdb.internal.opening.StorageOpening;
-import io.consenso.storage.rocksdb.internal.snapshot.SnapshotDirectory;
-import io.consenso.storage.rocksdb.internal.snapshot.SnapshotOwner;
 import io.consenso.storage.rocksdb.internal.space.SpaceBudget;
 import io.consenso.storage.rocksdb.internal.space.StateVolume;
 import io.consenso.storage.rocksdb.internal.space.Volume;
@@ -40,21 +34,11 @@ import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,29 +66,16 @@ import org.slf4j.LoggerFactory;
 public final class RocksStorage implements Storage {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStorage.class);
 
-    private final Path directory;
     private final Resources resources;
     private final Identity identity;
-    private final Mark mark;
-    private final LogTable table;
-    private final Journal journal;
     private final SpaceBudget budget;
     private final StateDisk stateDisk;
-    private final SegmentPool pool;
+    private final LogWriter writer;
+    private final GroupRegistry groups;
     private final Reclaimer reclaimer;
     private final DamageCheck damageCheck;
 
-    /** Held during each write and while a new group gets its number. */
-    private final ReentrantLock writing = new ReentrantLock();
-
-    private final ConcurrentHashMap<String, Group> groups = new ConcurrentHashMap<>();
-
-    /** Logs whose latest compaction is not in the journal. The next write adds it. Guarded by {@link #writing}. */
-    private final Set<RocksLog> compacted = new HashSet<>();
-
     private volatile Consumer<String> snapshotNeeded = group -> {};
-    private @Nullable Throwable failure;
-    private volatile boolean closed;
 
     /**
      * How a directory is opened.
@@ -116,7 +87,6 @@ public final class RocksStorage implements Storage {
 
     private RocksStorage(Path directory, PeerId self, RocksOptions options, Start start, Resources resources)
             throws IOException {
-        this.directory = directory;
         budget = new SpaceBudget(self + ": the disk of " + directory, start.volume(), spaceLimits(options));
         if (Files.notExists(directory.resolve("STORAGE"))) {
             budget.requireVolume(directory);
@@ -130,10 +100,9 @@ public final class RocksStorage implements Storage {
         }
         Identity found = opened.identity();
         RecoveredJournal recovered = opened.journal();
-        mark = opened.mark();
-        table = opened.table();
+        LogTable table = opened.table();
         identity = found.withIncarnation(Math.max(start.incarnationMin(), recovered.nextIncarnation(found)));
-        pool = resources.add(new SegmentPool(
+        SegmentPool pool = resources.add(new SegmentPool(
                 opening.journal(),
                 options.fsync(),
                 budget,
@@ -141,12 +110,14 @@ public final class RocksStorage implements Storage {
                 "consenso-journal-" + self,
                 opened.segments(),
                 recovered.segments()));
-        journal = resources.add(new Journal(pool, identity, options.fsync(), recovered));
+        Journal journal = resources.add(new Journal(pool, identity, options.fsync(), recovered));
         new IncarnationStart(directory, opened, budget, pool, journal).run(identity);
         if (!options.fsync()) {
             LOG.warn("storage {} does not wait for the disk: a power failure may take acknowledged entries", directory);
         }
-        findSnapshots();
+        writer = new LogWriter(directory, journal, pool, opened.mark(), table);
+        groups = new GroupRegistry(directory, identity.storageId(), table, writer, budget, resources);
+        groups.load();
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();
@@ -271,30 +242,6 @@ public final class RocksStorage implements Storage {
         return ClosedDirectory.moveAside(directory);
     }
 
-    private void findSnapshots() throws IOException {
-        Path snapshots = directory.resolve("snapshots");
-        if (Files.isDirectory(snapshots)) {
-            // A killed process may have left a group's directory whose name is not durable. One sync serves all groups.
-            DurableFiles.syncDirectory(snapshots);
-        }
-        for (RocksLog log : table.logs()) {
-            groups.put(log.group(), newGroup(log));
-        }
-        for (Map.Entry<Integer, String> removed : table.removed().entrySet()) {
-            DurableFiles.deleteTree(snapshotsOf(removed.getValue(), removed.getKey()));
-        }
-    }
-
-    private Group newGroup(RocksLog log) throws IOException {
-        SnapshotOwner owner = new SnapshotOwner(identity.storageId(), log.number());
-        Path path = snapshotsOf(log.group(), log.number());
-        return new Group(log, resources.add(new SnapshotDirectory(path, owner, log, budget.forSnapshots())));
-    }
-
-    private Path snapshotsOf(String name, int number) {
-        return directory.resolve("snapshots").resolve(GroupNames.directory(number, name));
-    }
-
     @Override
     public long storageId() {
         return identity.storageId();
@@ -307,7 +254,7 @@ public final class RocksStorage implements Storage {
 
     /** Returns the names of the groups, sorted. */
     public List<String> groups() {
-        return groups.keySet().stream().sorted().toList();
+        return groups.names();
     }
 
     /** Returns the peer that owns this storage. */
@@ -323,58 +270,24 @@ public final class RocksStorage implements Storage {
      */
     @Override
     public Log log(String group) {
-        return group(group).log();
+        return groups.log(group);
     }
 
     /** {@inheritDoc} New groups are created as by {@link #log}. */
     @Override
     public SnapshotStore snapshots(String group) {
-        return group(group).snapshots();
+        return groups.group(group).snapshots();
     }
 
     /** {@inheritDoc} New groups are created as by {@link #log}. */
     @Override
     public Optional<Path> stateDirectory(String group) {
-        return Optional.of(
-                StateVolume.directoryIn(snapshotsOf(group, group(group).log().number())));
+        return Optional.of(groups.stateDirectory(group));
     }
 
     @Override
     public StateDisk stateDisk() {
         return stateDisk;
-    }
-
-    private Group group(String name) {
-        Group known = groups.get(name);
-        if (known != null) {
-            return known;
-        }
-        byte[] encoded = GroupNames.encode(name);
-        writing.lock();
-        try {
-            Group meanwhile = groups.get(name);
-            return meanwhile != null ? meanwhile : register(name, encoded);
-        } catch (IOException e) {
-            throw new UncheckedIOException("group '" + name + "' could not be added: " + e.getMessage(), e);
-        } finally {
-            writing.unlock();
-        }
-    }
-
-    private Group register(String name, byte[] encoded) throws IOException {
-        refuseUnlessUsable();
-        if (table.isRemoved(name)) {
-            throw new IllegalStateException("group '" + name + "' was removed from this storage, " + directory);
-        }
-        return create(name, encoded, Log.Batch.EMPTY);
-    }
-
-    private Group create(String name, byte[] encoded, Log.Batch first) throws IOException {
-        int number = table.nextNumber();
-        commit(List.of(new GroupChange(number, Bytes.wrap(encoded), first)));
-        Group group = newGroup(table.log(number));
-        groups.put(name, group);
-        return group;
     }
 
     /** {@inheritDoc} The reserve is the unused part of the journal, whose files are allocated in advance. */
@@ -390,50 +303,22 @@ public final class RocksStorage implements Storage {
 
     @Override
     public Optional<Damage> damage(String name) {
-        Group group = groups.get(name);
-        return group == null ? Optional.empty() : group.damage();
+        return groups.find(name).flatMap(Group::damage);
     }
 
     /** Asks the node to replace the log of the group with a snapshot. Any thread. */
-    void askForSnapshot(String group) {
+    private void askForSnapshot(String group) {
         snapshotNeeded.accept(group);
     }
 
     @Override
     public void removeGroup(String name) throws IOException {
-        writing.lock();
-        try {
-            refuseUnlessUsable();
-            Group group = groups.get(name);
-            if (group == null) {
-                return;
-            }
-            commit(List.of(GroupChange.ofName(group.log().number(), GroupNames.encodeRemoved(name))));
-            groups.remove(name);
-            resources.close(group.snapshots());
-            DurableFiles.deleteTree(snapshotsOf(name, group.log().number()));
-            reclaimer.removed(group.log());
-        } finally {
-            writing.unlock();
-        }
+        groups.remove(name, reclaimer::removed);
     }
 
     @Override
     public void reuseGroup(String name, Supplier<Bytes> hardState) throws IOException {
-        if (groups.containsKey(name)) {
-            return;
-        }
-        writing.lock();
-        try {
-            if (!groups.containsKey(name) && table.isRemoved(name)) {
-                refuseUnlessUsable();
-                Log.Batch first =
-                        new Log.Batch(Optional.of(hardState.get()), OptionalLong.empty(), List.of(), Optional.empty());
-                create(name, GroupNames.encode(name), first);
-            }
-        } finally {
-            writing.unlock();
-        }
+        groups.reuse(name, hardState);
     }
 
     /**
@@ -444,132 +329,12 @@ public final class RocksStorage implements Storage {
      */
     @Override
     public void write(List<GroupBatch> batches) throws IOException {
-        writing.lock();
-        try {
-            refuseUnlessUsable();
-            boolean isDurable = false;
-            List<GroupChange> changes = new ArrayList<>(batches.size());
-            Map<RocksLog, Long> floors = new HashMap<>();
-            for (GroupBatch each : batches) {
-                RocksLog log = group(each.group()).log();
-                Log.Batch batch = each.batch();
-                if (!batch.isEmpty()) {
-                    long floor = Math.max(log.floorIndex(), floors.getOrDefault(log, 0L));
-                    requireAscending(log, floor, batch.entries());
-                    if (batch.compactTo().isPresent()) {
-                        floors.merge(log, batch.compactTo().get().index(), Math::max);
-                    }
-                    isDurable |= batch.mustBeDurable();
-                    changes.add(GroupChange.ofLog(log, batch));
-                }
-            }
-            if (isDurable) {
-                commit(changes);
-            } else if (!changes.isEmpty()) {
-                table.apply(journal.sequence(), changes);
-                compacted.addAll(floors.keySet());
-            }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        } catch (Error e) {
-            // Usually an OutOfMemoryError. The disk may contain more than this object knows.
-            throw fail(e);
-        } finally {
-            writing.unlock();
-        }
+        writer.write(batches, groups);
     }
 
-    private static void requireAscending(RocksLog log, long floor, List<Entry> entries) {
-        long previous = floor;
-        for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            if (entry.index() <= previous) {
-                throw new IllegalArgumentException("group '" + log.group() + "': entry " + entry.index()
-                        + " must be above " + previous + ", the floor or the previous entry");
-            }
-            previous = entry.index();
-        }
-    }
-
-    /** Writes the changes to the journal, then makes them visible. */
-    private void commit(List<GroupChange> changes) throws IOException {
-        try {
-            List<GroupChange> all = compacted.isEmpty() ? changes : afterFloors(changes);
-            journal.append(all);
-            mark.put(journal.sequence());
-            table.apply(journal.sequence(), all);
-            compacted.clear();
-        } catch (StorageFullException e) {
-            throw e;
-        } catch (IOException | RuntimeException | Error e) {
-            throw fail(e);
-        }
-    }
-
-    /** Returns the compactions that are not in the journal, followed by the changes. */
-    private List<GroupChange> afterFloors(List<GroupChange> changes) {
-        List<GroupChange> all = new ArrayList<>(compacted.size() + changes.size());
-        for (RocksLog log : compacted) {
-            all.add(GroupChange.ofLog(
-                    log, new Log.Batch(Optional.empty(), OptionalLong.empty(), List.of(), Optional.of(log.floor()))));
-        }
-        all.addAll(changes);
-        return all;
-    }
-
-    /**
-     * Makes all later writes fail, because it is unknown what the failed one left on disk. Returns the exception to
-     * throw.
-     */
-    private IOException fail(Throwable cause) {
-        failure = cause;
-        return new IOException("a write to the log failed, no further one is attempted: " + cause.getMessage(), cause);
-    }
-
-    /** Call this with the lock held. */
-    private void refuseUnlessUsable() throws IOException {
-        if (closed) {
-            throw new IOException("the storage is closed");
-        }
-        if (failure != null) {
-            throw new IOException("an earlier write to the log failed: " + failure.getMessage(), failure);
-        }
-    }
-
-    /**
-     * Moves everything that is needed of the journal to RocksDB, and deletes the files, also the one that is being
-     * filled. Writes continue meanwhile. After an exception, the logs are unchanged, and the call may be repeated.
-     */
+    /** Moves the journal to RocksDB now, see {@link LogWriter#checkpoint}. */
     void checkpoint() throws IOException {
-        // The storage is closed with the lock held, and waits for the caller then.
-        try {
-            while (!writing.tryLock(10, TimeUnit.MILLISECONDS)) {
-                if (closed) {
-                    throw new IOException("the storage is closed");
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("the checkpoint was interrupted", e);
-        }
-        try {
-            endSegment();
-        } finally {
-            writing.unlock();
-        }
-        pool.releaseFull();
-    }
-
-    /** Call this with the lock held. */
-    private void endSegment() throws IOException {
-        refuseUnlessUsable();
-        Segment next = pool.take(Blocks.BYTES);
-        try {
-            journal.use(next);
-        } catch (IOException | RuntimeException | Error e) {
-            throw fail(e);
-        }
-        commit(List.of());
+        writer.checkpoint();
     }
 
     /** Frees space now, as the thread of the {@link Reclaimer} does from time to time. */
@@ -586,7 +351,7 @@ public final class RocksStorage implements Storage {
     private final class Checked implements DamageCheck.Groups {
         @Override
         public Collection<Group> all() {
-            return groups.values();
+            return groups.all();
         }
 
         @Override
@@ -596,26 +361,23 @@ public final class RocksStorage implements Storage {
 
         @Override
         public void checkpoint() throws IOException {
-            RocksStorage.this.checkpoint();
+            writer.checkpoint();
         }
     }
 
     private final class Reclaimed implements Reclaimer.Groups {
         @Override
         public List<RocksLog> logs() {
-            return groups.values().stream().map(Group::log).toList();
+            return groups.all().stream().map(Group::log).toList();
         }
 
         @Override
         public long snapshotBytes(String name) {
-            Group group = groups.get(name);
             try {
-                return group == null
-                        ? 0
-                        : group.snapshots()
-                                .latest()
-                                .map(SnapshotStore.Stored::length)
-                                .orElse(0L);
+                return groups.find(name)
+                        .flatMap(group -> group.snapshots().latest())
+                        .map(SnapshotStore.Stored::length)
+                        .orElse(0L);
             } catch (UncheckedIOException damaged) {
                 return 0;
             }
@@ -628,42 +390,12 @@ public final class RocksStorage implements Storage {
 
         @Override
         public void tryEndSegment() throws IOException {
-            // The storage is closed with the lock held, and waits for the caller then.
-            if (writing.tryLock()) {
-                try {
-                    endSegment();
-                } finally {
-                    writing.unlock();
-                }
-            }
-        }
-    }
-
-    private void commitFloors() throws IOException {
-        try {
-            commit(List.of());
-        } catch (StorageFullException e) {
-            LOG.debug("storage {} forgets its latest compactions, which is harmless", directory, e);
+            writer.tryEndSegment();
         }
     }
 
     @Override
     public void close() throws IOException {
-        writing.lock();
-        try {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            try (resources) {
-                if (failure == null && !compacted.isEmpty()) {
-                    commitFloors();
-                }
-                // After this, the mark on disk is exact, even after a power failure.
-                mark.sync();
-            }
-        } finally {
-            writing.unlock();
-        }
+        writer.close(resources);
     }
 }
