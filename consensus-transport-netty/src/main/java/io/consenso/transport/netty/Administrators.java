@@ -25,15 +25,17 @@ final class Administrators {
     }
 
     private static final class Right {
-        private final Link link;
+        private final PeerId peer;
+        private final boolean isMember;
         private final Channel channel;
         private final Credentials credentials;
         private final boolean isDialed;
         private final Instant expiry;
         private volatile @Nullable TlsContext checkedWith;
 
-        Right(Link link, Channel channel, Credentials credentials, boolean isDialed) {
-            this.link = link;
+        Right(PeerId peer, boolean isMember, Channel channel, Credentials credentials, boolean isDialed) {
+            this.peer = peer;
+            this.isMember = isMember;
             this.channel = channel;
             this.credentials = credentials;
             this.isDialed = isDialed;
@@ -41,15 +43,15 @@ final class Administrators {
         }
     }
 
-    /** Records the credentials of the new connection of a link, in place of those of an earlier one. */
-    void onConnect(Link link, Channel channel, Credentials credentials, boolean isDialed) {
+    /** Records the credentials of the new connection of a peer, in place of those of an earlier one. */
+    void onConnect(PeerId peer, boolean isMember, Channel channel, Credentials credentials, boolean isDialed) {
         if (!credentials.mayAdminister()) {
-            rights.remove(link.peer());
+            rights.remove(peer);
             return;
         }
-        Right right = new Right(link, channel, credentials, isDialed);
-        rights.put(link.peer(), right);
-        channel.closeFuture().addListener(closed -> rights.remove(link.peer(), right));
+        Right right = new Right(peer, isMember, channel, credentials, isDialed);
+        rights.put(peer, right);
+        channel.closeFuture().addListener(closed -> rights.remove(peer, right));
     }
 
     boolean contains(PeerId peer) {
@@ -72,11 +74,11 @@ final class Administrators {
     }
 
     private void end(Right right, String reason) {
-        rights.remove(right.link.peer(), right);
+        rights.remove(right.peer, right);
         log.warn(
                 "administrator",
-                right.link.peer() + " at " + right.channel.remoteAddress() + " may no longer administer: " + reason);
-        if (right.link.kind() != Link.Kind.MEMBER) {
+                right.peer + " at " + right.channel.remoteAddress() + " may no longer administer: " + reason);
+        if (!right.isMember) {
             right.channel.close();
         }
     }

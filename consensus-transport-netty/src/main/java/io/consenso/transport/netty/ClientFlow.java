@@ -25,15 +25,14 @@ final class ClientFlow {
     private final Pace input;
     private final Pace output;
 
-    ClientFlow(Endpoint endpoint, Channel channel, SendQueue outbox, SendQuota quota) {
+    /** @param ofLoop the time for clients on the channel's event loop */
+    ClientFlow(Channel channel, Memory memory, Turns ofLoop, SendQueue outbox, SendQuota quota) {
         this.outbox = outbox;
         this.quota = quota;
-        Turns.Share turns = endpoint.turns()
-                .computeIfAbsent(channel.eventLoop(), Turns::new)
-                .newShare();
-        gate = new ClientGate(channel, endpoint.memory(), quota, turns);
-        input = new Pace(endpoint.memory().inputShortages());
-        output = new Pace(endpoint.memory().outputShortages());
+        Turns.Share turns = ofLoop.newShare();
+        gate = new ClientGate(channel, memory, quota, turns);
+        input = new Pace(memory.inputShortages());
+        output = new Pace(memory.outputShortages());
         outbox.serveClient(turns, PIECE_BYTES, gate::onWritten);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         if (!limitUnsentBytes(channel)) {

@@ -54,7 +54,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         SendQuota quota = new SendQuota(endpoint.memory(), isWithClient);
         outbox = new SendQueue(channel, endpoint.options(), endpoint.counters(), quota);
         if (isWithClient) {
-            flow = new ClientFlow(endpoint, channel, outbox, quota);
+            Turns turns = endpoint.turns().computeIfAbsent(channel.eventLoop(), Turns::new);
+            flow = new ClientFlow(channel, endpoint.memory(), turns, outbox, quota);
             gate = flow.gate();
         } else {
             flow = null;

@@ -37,9 +37,10 @@ record Endpoint(
         Memory memory,
         ConnectionLimit connections,
         ConcurrentMap<EventExecutor, Turns> turns) {
-    static Endpoint of(NettyOptions options) throws IOException {
+    /** @param keys empty without TLS */
+    static Endpoint of(NettyOptions options, Optional<TlsFiles.Source> keys) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
-        Optional<Tls> tls = options.usesTls() ? Optional.of(new Tls(options, log)) : Optional.empty();
+        Optional<Tls> tls = keys.isPresent() ? Optional.of(new Tls(options, keys.get(), log)) : Optional.empty();
         Receivers receivers = new Receivers(log);
         // With "true", a closed group also closes every channel that is added later.
         ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);

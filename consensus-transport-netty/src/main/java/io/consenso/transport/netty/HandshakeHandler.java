@@ -218,9 +218,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void recordRights(ChannelHandlerContext ctx, Link link) {
         Channel channel = ctx.channel();
+        boolean isMember = link.kind() == Link.Kind.MEMBER;
         endpoint.tls()
-                .ifPresent(
-                        tls -> tls.administrators().onConnect(link, channel, tls.credentials(channel), dialed != null));
+                .ifPresent(tls -> tls.administrators()
+                        .onConnect(link.peer(), isMember, channel, tls.credentials(channel), dialed != null));
     }
 
     private void sendHello(ChannelHandlerContext ctx, String peer) {

@@ -116,7 +116,7 @@ public final class NettyTransport implements Transport {
     static NettyTransport bind(NettyOptions options, Resolver resolver, EventLoops loops) throws IOException {
         Endpoint endpoint;
         try {
-            endpoint = Endpoint.of(options);
+            endpoint = Endpoint.of(options, keys(options));
         } catch (Throwable t) {
             stop(loops);
             throw t;
@@ -136,6 +136,12 @@ public final class NettyTransport implements Transport {
             stop(endpoint, loops);
             throw t;
         }
+    }
+
+    private static Optional<TlsFiles.Source> keys(NettyOptions options) {
+        return options.tls()
+                .<TlsFiles.Source>map(paths -> () -> TlsFiles.read(paths))
+                .or(() -> options.tlsKeys().map(TlsKeys::asFiles));
     }
 
     /** Returns an executor for name lookups and for reading files. It has no threads while it is idle. */

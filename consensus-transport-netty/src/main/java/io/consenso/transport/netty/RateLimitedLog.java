@@ -17,7 +17,9 @@ import org.slf4j.event.Level;
  * topics are suppressed while there are too many. A message may contain text from an unknown peer. Thread-safe.
  */
 final class RateLimitedLog {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    /** Users configure this name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.consenso.transport.netty.NettyTransport");
+
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int TOPICS_MAX = 256;
     private static final int LINE_LENGTH_MAX = 500;

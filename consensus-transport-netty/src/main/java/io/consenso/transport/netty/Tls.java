@@ -29,6 +29,7 @@ final class Tls {
     static final String PROTOCOL = "TLSv1.3";
 
     private final NettyOptions options;
+    private final TlsFiles.Source source;
     private final RateLimitedLog log;
     private final HandshakeThreads handshakes;
     private final Administrators administrators;
@@ -37,14 +38,14 @@ final class Tls {
     private volatile TlsFiles files;
     private volatile TlsContext context;
 
-    Tls(NettyOptions options, RateLimitedLog log) throws IOException {
+    Tls(NettyOptions options, TlsFiles.Source source, RateLimitedLog log) throws IOException {
         Surroundings ofCaller = Surroundings.capture();
         NettyOptions.Builder surrounded = options.toBuilder();
         options.tlsPassword().ifPresent(password -> surrounded.tlsPassword(() -> ofCaller.call(password::get)));
-        options.tlsKeys().ifPresent(keys -> surrounded.tlsKeys(() -> ofCaller.call(keys::call)));
         this.options = surrounded.build();
+        this.source = source;
         this.log = log;
-        files = TlsFiles.current(this.options);
+        files = source.read();
         context = files.toContext(this.options);
         administrators = new Administrators(log);
         handshakes = new HandshakeThreads(
@@ -78,7 +79,7 @@ final class Tls {
     private void reloadNow() {
         String kind = options.tls().isPresent() ? "files" : "keys";
         try {
-            TlsFiles now = TlsFiles.current(options);
+            TlsFiles now = source.read();
             if (!now.equals(files)) {
                 context = now.toContext(options);
                 files = now;

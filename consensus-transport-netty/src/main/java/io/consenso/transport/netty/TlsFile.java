@@ -19,7 +19,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 /**
  * The content of a file with certificates, a key or a password, at one time.
  *
- * @param name its path, or {@link TlsKeys#NAME} if the program has supplied the content
+ * @param name its path, or what errors say in its place if the program has supplied the content
  */
 record TlsFile(String name, Bytes content) {
     static final int BYTES_MAX = 4 << 20;

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import static java.util.Objects.requireNonNull;
-
 import io.consenso.ForeignText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +27,11 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<TlsFile, TlsFile> passwo
 
     private static final String STORE = "tls.p12";
 
+    /** Reads the files, or asks the program for its keys. May block. */
+    interface Source {
+        TlsFiles read() throws IOException;
+    }
+
     /** The files with the certificate and the key of this process. They may be the same. */
     record Own(TlsFile certificate, TlsFile key) {
         static Own read(TlsOptions.Identity paths) throws IOException {
@@ -42,22 +45,6 @@ record TlsFiles(TlsFile trusted, Optional<Own> own, Map<TlsFile, TlsFile> passwo
             boolean hasBoth = paths.key().equals(paths.certificate())
                     || (lacksKey && certificate.text().contains("PRIVATE KEY-----"));
             return new Own(certificate, hasBoth ? certificate : TlsFile.read(paths.key()));
-        }
-    }
-
-    /** Reads the files that the options name, or asks the program for its keys. */
-    static TlsFiles current(NettyOptions options) throws IOException {
-        if (options.tls().isPresent()) {
-            return read(options.tls().get());
-        }
-        try {
-            return requireNonNull(options.tlsKeys().orElseThrow().call(), "their source has returned null")
-                    .asFiles();
-        } catch (Exception | LinkageError e) {
-            if (e instanceof InterruptedException) {
-                Thread.currentThread().interrupt();
-            }
-            throw TlsFile.unusable(TlsKeys.NAME, ForeignText.reason(e), e);
         }
     }
 

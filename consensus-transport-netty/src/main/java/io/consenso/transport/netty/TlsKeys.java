@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import static java.util.Objects.requireNonNull;
+
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
+import io.consenso.spi.Surroundings;
 import java.io.ByteArrayOutputStream;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
@@ -11,6 +14,7 @@ import java.security.cert.CertificateEncodingException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /**
  * Certificates and a key for TLS 1.3 that the program has in memory; see {@link NettyOptions.Builder#tlsKeys}. The
@@ -18,7 +22,7 @@ import java.util.Optional;
  */
 public final class TlsKeys {
     /** What errors say in place of the name of a file. */
-    static final String NAME = "the supplied keys";
+    private static final String NAME = "the supplied keys";
 
     private final TlsFiles encoded;
 
@@ -58,9 +62,22 @@ public final class TlsKeys {
         return new TlsKeys(encoded.trusted(), encoded.own(), true);
     }
 
-    /** Returns what files in DER would contain, so that both take the same way through the checks. */
-    TlsFiles asFiles() {
-        return encoded;
+    /**
+     * Returns the program's keys as files in DER, so that both take the same way through the checks. The program is
+     * called in the surroundings that this thread has now.
+     */
+    static TlsFiles.Source asFiles(Callable<TlsKeys> keys) {
+        Surroundings ofCaller = Surroundings.capture();
+        return () -> {
+            try {
+                return requireNonNull(ofCaller.call(keys::call), "their source has returned null").encoded;
+            } catch (Exception | LinkageError e) {
+                if (e instanceof InterruptedException) {
+                    Thread.currentThread().interrupt();
+                }
+                throw TlsFile.unusable(NAME, ForeignText.reason(e), e);
+            }
+        };
     }
 
     private static TlsFile encode(List<? extends Certificate> certificates, String owner) {

@@ -10,14 +10,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests names whose first address does not lead to the peer. Asks no resolver of the system. */
 class ChangedNameTest {
@@ -44,15 +41,5 @@ class ChangedNameTest {
                 Await.sure("connected at the new address", () -> a.isConnected(B));
             }
         }
-    }
-
-    /** With {@code hosts: dns files} in nsswitch.conf, the hosts file is only the last resort of the system. */
-    @Test
-    void theHostsFileDoesNotHideTheAnswerOfTheSystem(@TempDir Path directory) throws IOException {
-        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.8 b.test\n");
-        InetAddress ofSystem = HostsFile.address("b.test", "127.0.0.2").orElseThrow();
-        Resolver resolver =
-                new SystemResolver(new HostsFile(hosts), name -> List.of(), name -> List.of(ofSystem), () -> 0);
-        assertThat(resolver.resolve(NAME)).contains(new InetSocketAddress(ofSystem, NAME.getPort()));
     }
 }

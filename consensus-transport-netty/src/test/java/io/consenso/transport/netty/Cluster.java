@@ -73,6 +73,10 @@ final class Cluster implements AutoCloseable {
         transports.values().forEach(NettyTransport::close);
     }
 
+    static int sockets(NettyTransport transport) {
+        return transport.sockets();
+    }
+
     static Map<PeerId, InetSocketAddress> freeAddresses(List<PeerId> ids) throws IOException {
         List<ServerSocket> probes = new ArrayList<>();
         Map<PeerId, InetSocketAddress> addresses = new HashMap<>();

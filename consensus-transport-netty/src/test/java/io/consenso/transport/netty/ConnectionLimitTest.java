@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -105,7 +106,7 @@ class ConnectionLimitTest {
         }
         open.add(FakePeer.connected(member.localAddress(), "a", "b"));
         Await.sure("connected", () -> member.isConnected(A));
-        assertThat(member.sockets()).isLessThanOrEqualTo(CONNECTIONS_MAX);
+        assertThat(Cluster.sockets(member)).isLessThanOrEqualTo(CONNECTIONS_MAX);
         assertThat(member.clients()).isEqualTo(CLIENTS_MAX);
     }
 
@@ -158,7 +159,7 @@ class ConnectionLimitTest {
         EventLoops loops = EventLoops.start(1, Duration.ZERO, new LoopThread.Factory("consenso-transport-a"));
         try {
             Channel listener = Listener.bind(
-                    Endpoint.of(NettyOptions.builder(A, cluster.addresses).build()), loops);
+                    Endpoint.of(NettyOptions.builder(A, cluster.addresses).build(), Optional.empty()), loops);
             boolean acceptsAfterError = listener.eventLoop()
                     .submit(() -> listener.pipeline()
                             .fireExceptionCaught(new IOException("Too many open files"))

@@ -4,12 +4,9 @@ package io.consenso.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,17 +59,5 @@ class CpuQuotaTest {
         write("proc/self/cgroup", "4:cpuset:/other\n3:cpu,cpuacct:/pods/a\n0::/other");
         write("sys/fs/cgroup/cpu,cpuacct/" + limited + "cpu.cfs_quota_us", limit);
         assertThat(new CpuQuota(root).exists()).isEqualTo(exists);
-    }
-
-    @Test
-    void aQuotaTurnsPollingOffUnlessItIsSet() throws IOException {
-        CpuQuota quota = new CpuQuota(root);
-        NettyOptions unset = NettyOptions.builder(PeerId.of("a"), "a=one:1").build();
-        assertThat(unset.pollingUnder(quota)).isPositive();
-        mountVersion2("/");
-        write("sys/fs/cgroup/cpu.max", "50000 100000");
-        assertThat(unset.toBuilder().build().pollingUnder(quota)).isEqualTo(Duration.ZERO);
-        assertThat(unset.toBuilder().polling(unset.polling()).build().pollingUnder(quota))
-                .isEqualTo(unset.polling());
     }
 }

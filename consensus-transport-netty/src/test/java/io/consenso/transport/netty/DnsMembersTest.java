@@ -8,13 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.consenso.PeerId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,40 +87,5 @@ class DnsMembersTest {
             assertFails(NAME, "is no member");
         }
         assertThatIllegalArgumentException().isThrownBy(() -> read("a..b"));
-    }
-
-    @Test
-    void anAnswerThatIsCutOrMeantForAnotherQueryIsAFailure() throws IOException {
-        SrvQuery query = new SrvQuery(NAME);
-        ByteBuffer answer = answerTo(query);
-        assertThat(query.targets(answer.duplicate())).hasSize(2);
-        for (int length = 0; length < answer.limit(); length++) {
-            ByteBuffer cut = answer.duplicate().limit(length);
-            assertThatIOException().isThrownBy(() -> query.targets(cut));
-        }
-        assertThatIOException().isThrownBy(() -> new SrvQuery("other.test").targets(answer.duplicate()));
-        answer.put(2, (byte) (answer.get(2) | 2));
-        assertThatIOException().isThrownBy(() -> query.targets(answer)).withMessageContaining("truncated");
-    }
-
-    @Test
-    void aDamagedAnswerGivesTargetsOrAClearError() throws IOException {
-        SrvQuery query = new SrvQuery(NAME);
-        Random random = new Random(1);
-        for (int i = 0; i < 2_000; i++) {
-            ByteBuffer answer = answerTo(query);
-            answer.putShort(
-                    random.nextInt(answer.limit() - 1), (short) (random.nextInt() & (i % 2 == 0 ? -1 : 0xC03F)));
-            try {
-                assertThat(query.targets(answer)).doesNotContainNull();
-            } catch (IOException e) {
-                assertThat(e).hasMessageMatching(".*(answer|server).*");
-            }
-        }
-    }
-
-    private ByteBuffer answerTo(SrvQuery query) throws IOException {
-        return server.answer(ByteBuffer.allocate(512).put(query.encode()), false)
-                .flip();
     }
 }

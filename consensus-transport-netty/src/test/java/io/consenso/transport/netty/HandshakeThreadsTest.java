@@ -66,7 +66,7 @@ class HandshakeThreadsTest {
 
     private static byte[] firstMessage(NettyOptions options) throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
-        new Tls(options, new RateLimitedLog(options.self())).secure(channel, true);
+        new Tls(options, TlsSamples.source(options), new RateLimitedLog(options.self())).secure(channel, true);
         ByteBuf first = channel.readOutbound();
         byte[] bytes = ByteBufUtil.getBytes(first);
         first.release();

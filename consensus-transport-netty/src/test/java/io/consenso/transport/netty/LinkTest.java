@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -23,9 +24,11 @@ class LinkTest {
     private static final PeerId B = PeerId.of("b");
     private static final InetSocketAddress HERE = InetSocketAddress.createUnresolved("here", 1);
 
-    private final Endpoint endpoint = Endpoint.of(NettyOptions.builder(B, Map.of(A, HERE, B, HERE))
-            .idleTimeout(Duration.ofDays(1))
-            .build());
+    private final Endpoint endpoint = Endpoint.of(
+            NettyOptions.builder(B, Map.of(A, HERE, B, HERE))
+                    .idleTimeout(Duration.ofDays(1))
+                    .build(),
+            Optional.empty());
     private final Link link = Objects.requireNonNull(endpoint.links().get(A));
     private final Connection older = connection(1);
 

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.PeerId;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NettyOptionsTest {
     private static final PeerId A = PeerId.of("a");
@@ -87,5 +91,19 @@ class NettyOptionsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> DEFAULTS.toBuilder().polling(Duration.ofNanos(-1)).build());
+    }
+
+    @Test
+    void aQuotaTurnsPollingOffUnlessItIsSet(@TempDir Path root) throws IOException {
+        CpuQuota quota = new CpuQuota(root);
+        NettyOptions unset = NettyOptions.builder(PeerId.of("a"), "a=one:1").build();
+        assertThat(unset.pollingUnder(quota)).isPositive();
+        Path self = Files.createDirectories(root.resolve("proc/self"));
+        Files.writeString(self.resolve("mountinfo"), "29 1 0:26 / /cgroup rw - cgroup2 cgroup2 rw\n");
+        Files.writeString(self.resolve("cgroup"), "0::/\n");
+        Files.writeString(Files.createDirectory(root.resolve("cgroup")).resolve("cpu.max"), "50000 100000\n");
+        assertThat(unset.toBuilder().build().pollingUnder(quota)).isEqualTo(Duration.ZERO);
+        assertThat(unset.toBuilder().polling(unset.polling()).build().pollingUnder(quota))
+                .isEqualTo(unset.polling());
     }
 }

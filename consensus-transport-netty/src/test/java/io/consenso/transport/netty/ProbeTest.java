@@ -81,6 +81,7 @@ class ProbeTest {
     private static NettyTransport bind(Resolver resolver) throws IOException {
         Map<PeerId, InetSocketAddress> peers =
                 Map.of(A, new InetSocketAddress(LOOPBACK, 0), B, InetSocketAddress.createUnresolved("b.invalid", 1));
-        return NettyTransport.bind(NettyOptions.builder(A, peers).build(), resolver);
+        return NettyTransport.bind(
+                NettyOptions.builder(A, peers).resolver(resolver).build());
     }
 }

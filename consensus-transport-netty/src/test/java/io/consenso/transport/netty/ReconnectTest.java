@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -98,7 +99,7 @@ class ReconnectTest {
             AtomicInteger attempts = new AtomicInteger();
             NettyOptions options =
                     quick(NettyOptions.builder(A, cluster.addresses).build());
-            cluster.transports.put(A, NettyTransport.bind(options, address -> {
+            cluster.transports.put(A, bind(options, address -> {
                 attempts.incrementAndGet();
                 return List.of(address);
             }));
@@ -114,14 +115,12 @@ class ReconnectTest {
     void aPeerIsConnectedAfterALookupThatRanOutOfMemory() throws IOException {
         AtomicInteger lookups = new AtomicInteger();
         cluster.transports.put(
-                A,
-                NettyTransport.bind(
-                        quick(NettyOptions.builder(A, cluster.addresses).build()), address -> {
-                            if (lookups.getAndIncrement() == 0) {
-                                throw new OutOfMemoryError("thrown by the test");
-                            }
-                            return List.of(address);
-                        }));
+                A, bind(quick(NettyOptions.builder(A, cluster.addresses).build()), address -> {
+                    if (lookups.getAndIncrement() == 0) {
+                        throw new OutOfMemoryError("thrown by the test");
+                    }
+                    return List.of(address);
+                }));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
     }
@@ -129,7 +128,7 @@ class ReconnectTest {
     @Test
     void aPeerIsConnectedAfterNoThreadCouldBeCreatedForItsLookup() throws IOException {
         Endpoint endpoint =
-                Endpoint.of(quick(NettyOptions.builder(A, cluster.addresses).build()));
+                Endpoint.of(quick(NettyOptions.builder(A, cluster.addresses).build()), Optional.empty());
         Link link = Objects.requireNonNull(endpoint.links().get(B));
         EventLoops loops = EventLoops.start(1, Duration.ZERO, new DefaultThreadFactory("consenso-transport-a", true));
         AtomicInteger lookups = new AtomicInteger();
@@ -166,7 +165,7 @@ class ReconnectTest {
                     .handshakeTimeout(Duration.ofHours(1))
                     .idleTimeout(Duration.ofMillis(100))
                     .build();
-            cluster.transports.put(A, NettyTransport.bind(options, to -> {
+            cluster.transports.put(A, bind(options, to -> {
                 attempts.incrementAndGet();
                 return List.of(to);
             }));
@@ -195,8 +194,7 @@ class ReconnectTest {
                 default -> List.of(cluster.address(B));
             };
         };
-        cluster.transports.put(
-                A, NettyTransport.bind(quick(NettyOptions.builder(A, addresses).build()), moving));
+        cluster.transports.put(A, bind(quick(NettyOptions.builder(A, addresses).build()), moving));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
         assertThat(attempts.get()).isGreaterThanOrEqualTo(3);
@@ -206,7 +204,7 @@ class ReconnectTest {
     void eachAddressOfANameIsTried() throws IOException {
         InetSocketAddress deadEnd = new Cluster(List.of(B)).address(B);
         List<InetSocketAddress> found = List.of(deadEnd, cluster.address(B));
-        cluster.transports.put(A, NettyTransport.bind(quick(optionsWithNameOfB()), name -> found));
+        cluster.transports.put(A, bind(quick(optionsWithNameOfB()), name -> found));
         cluster.startAlone(B, ReconnectTest::quick);
         cluster.awaitConnected();
     }
@@ -278,7 +276,7 @@ class ReconnectTest {
                 .idleTimeout(Duration.ofSeconds(1))
                 .handshakeTimeout(Duration.ofMillis(100))
                 .build();
-        cluster.transports.put(A, NettyTransport.bind(options, hangsTwice));
+        cluster.transports.put(A, bind(options, hangsTwice));
         cluster.awaitConnected();
         assertThat(lookups.get()).isEqualTo(3);
     }
@@ -287,7 +285,7 @@ class ReconnectTest {
         AtomicInteger lookups = new AtomicInteger();
         Resolver breaks = name -> lookups.getAndIncrement() == 0 ? List.of(cluster.address(B)) : broken.resolve(name);
         cluster.startAlone(B, ReconnectTest::quick);
-        cluster.transports.put(A, NettyTransport.bind(quick(optionsWithNameOfB()), breaks));
+        cluster.transports.put(A, bind(quick(optionsWithNameOfB()), breaks));
         cluster.awaitConnected();
         cluster.get(B).close();
         Await.sure("disconnected", () -> !cluster.get(A).isConnected(B));
@@ -360,5 +358,9 @@ class ReconnectTest {
         return options.toBuilder()
                 .reconnect(Duration.ofMillis(1), Duration.ofMillis(20))
                 .build();
+    }
+
+    private static NettyTransport bind(NettyOptions options, Resolver resolver) throws IOException {
+        return NettyTransport.bind(options.toBuilder().resolver(resolver).build());
     }
 }

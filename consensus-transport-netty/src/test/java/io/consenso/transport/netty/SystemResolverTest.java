@@ -86,6 +86,14 @@ class SystemResolverTest {
         assertThat(server.asked).isEmpty();
     }
 
+    /** With {@code hosts: dns files} in nsswitch.conf, the hosts file is only the last resort of the system. */
+    @Test
+    void theHostsFileDoesNotHideTheAnswerOfTheSystem() throws IOException {
+        Files.writeString(hosts, "127.0.0.8 b.test\n");
+        ofJdk.put("b.test", "127.0.0.2");
+        assertThat(resolveLater("b.test")).containsExactly("127.0.0.8", "127.0.0.2");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "b, 1, b.one.test b.two.test b",

@@ -174,7 +174,7 @@ class TlsFilesTest {
     @Test
     void theExpiryFollowsTheFilesThatAreInUse() throws Exception {
         NettyOptions options = ofMember(TlsOptions.in(directory)).build();
-        Tls tls = new Tls(options, new RateLimitedLog(options.self()));
+        Tls tls = new Tls(options, TlsSamples.source(options), new RateLimitedLog(options.self()));
         X509Bundle renewed = certificate("member:a")
                 .notAfter(Instant.now().plus(Duration.ofHours(2)))
                 .buildIssuedBy(authority);

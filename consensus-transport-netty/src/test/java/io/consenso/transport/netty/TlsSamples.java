@@ -77,4 +77,8 @@ final class TlsSamples {
         store.store(out, password.toCharArray());
         return out.toByteArray();
     }
+
+    static TlsFiles.Source source(NettyOptions options) {
+        return () -> TlsFiles.read(options.tls().orElseThrow());
+    }
 }

@@ -26,6 +26,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -172,7 +173,7 @@ class TlsTest {
     }
 
     private static Hello hello(NettyOptions.Builder from, PeerId to) throws IOException {
-        return new HandshakeRules(Endpoint.of(from.build())).hello(to.value());
+        return new HandshakeRules(Endpoint.of(from.build(), Optional.empty())).hello(to.value());
     }
 
     /** Sends Hello and returns the verdict. A socket of the JDK resumes the last session of its context. */

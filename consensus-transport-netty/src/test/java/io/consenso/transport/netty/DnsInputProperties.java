@@ -7,10 +7,6 @@ import static io.consenso.testkit.input.AnyInput.checkText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.Bytes;
-import io.consenso.spi.MalformedFrameException;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -25,46 +21,16 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterProperty;
 
-/** Gives any input to the decoders of the transport and to its readers of system files. Opens no socket. */
-class InputProperties {
-    private static final byte[] BODY = Bytes.concat(List.of(WireFormat.header("group"), Bytes.ofUtf8("payload")))
-            .toArray();
+/** Gives any input to the decoder of answers and to the readers of system files. Opens no socket. */
+class DnsInputProperties {
 
     private final Path file = Files.createTempFile("transport", "");
 
-    InputProperties() throws IOException {}
+    DnsInputProperties() throws IOException {}
 
     @AfterProperty
     void delete() throws IOException {
         Files.delete(file);
-    }
-
-    @Property(tries = 200)
-    void streamsOfRecords(@ForAll Random random) throws Exception {
-        ByteBuffer stream = ByteBuffer.allocate(Integer.BYTES + 2 * (WireFormat.PREFIX_BYTES + BODY.length));
-        stream.putInt(WireFormat.MAGIC);
-        while (stream.hasRemaining()) {
-            stream.putInt(BODY.length).putInt(Bytes.wrap(BODY).crc32c()).put(BODY);
-        }
-        checkBytes(random, List.of(stream.array()), MalformedFrameException.class, bytes -> {
-            FrameReader reader = new FrameReader();
-            reader.allow(32 << 20);
-            EmbeddedChannel channel = new EmbeddedChannel(reader);
-            try {
-                channel.writeInbound(Unpooled.wrappedBuffer(bytes));
-                // Zeros are records without a body, and four bytes of 0xFF are their own checksum.
-                assertThat(channel.inboundMessages().stream().map(byte[].class::cast))
-                        .allMatch(body ->
-                                body.length == 0 || Bytes.wrap(body).equals(Bytes.wrap(BODY)) || body.length == 4);
-            } finally {
-                channel.finishAndReleaseAll();
-            }
-        });
-    }
-
-    @Property(tries = 300)
-    void bodiesOfFrames(@ForAll Random random) throws Exception {
-        checkBytes(random, List.of(BODY), MalformedFrameException.class, ReceivedFrame::parse);
     }
 
     @Property(tries = 200)
