@@ -6,6 +6,8 @@ import io.consenso.Addresses;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
 import io.consenso.autopilot.WantedMembers;
+import io.consenso.transport.netty.internal.dns.NameServers;
+import io.consenso.transport.netty.internal.dns.SrvQuery;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

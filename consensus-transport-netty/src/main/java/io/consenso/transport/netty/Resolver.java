@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.transport.netty.internal.dns.SystemResolver;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;

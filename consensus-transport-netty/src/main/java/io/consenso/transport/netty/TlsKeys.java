@@ -7,6 +7,8 @@ import static java.util.Objects.requireNonNull;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.spi.Surroundings;
+import io.consenso.transport.netty.internal.tls.TlsFile;
+import io.consenso.transport.netty.internal.tls.TlsFiles;
 import java.io.ByteArrayOutputStream;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
+import io.consenso.transport.netty.internal.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 

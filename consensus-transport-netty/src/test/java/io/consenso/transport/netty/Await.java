@@ -9,12 +9,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waits until other threads have made a condition true. */
-final class Await {
+public final class Await {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private Await() {}
 
-    static boolean until(BooleanSupplier condition) {
+    public static boolean until(BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > TIMEOUT_NANOS) {
@@ -25,7 +25,7 @@ final class Await {
         return true;
     }
 
-    static void sure(String what, BooleanSupplier condition) {
+    public static void sure(String what, BooleanSupplier condition) {
         assertThat(until(condition)).as(what).isTrue();
     }
 }

@@ -17,16 +17,16 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Transports on loopback, in one process. */
-final class Cluster implements AutoCloseable {
-    final Map<PeerId, InetSocketAddress> addresses;
-    final Map<PeerId, NettyTransport> transports = new TreeMap<>();
+public final class Cluster implements AutoCloseable {
+    public final Map<PeerId, InetSocketAddress> addresses;
+    public final Map<PeerId, NettyTransport> transports = new TreeMap<>();
 
-    Cluster(List<PeerId> ids) throws IOException {
+    public Cluster(List<PeerId> ids) throws IOException {
         addresses = freeAddresses(ids);
     }
 
     /** Starts the transports of these peers and waits until they are connected. */
-    Cluster connect(UnaryOperator<NettyOptions> options, PeerId... ids) throws IOException {
+    public Cluster connect(UnaryOperator<NettyOptions> options, PeerId... ids) throws IOException {
         for (PeerId id : ids) {
             start(id, options);
         }
@@ -34,20 +34,20 @@ final class Cluster implements AutoCloseable {
         return this;
     }
 
-    NettyTransport get(PeerId id) {
+    public NettyTransport get(PeerId id) {
         return Objects.requireNonNull(transports.get(id));
     }
 
-    InetSocketAddress address(PeerId id) {
+    public InetSocketAddress address(PeerId id) {
         return Objects.requireNonNull(addresses.get(id));
     }
 
-    NettyTransport start(PeerId id, UnaryOperator<NettyOptions> options) throws IOException {
+    public NettyTransport start(PeerId id, UnaryOperator<NettyOptions> options) throws IOException {
         return start(id, addresses, options);
     }
 
     /** Starts a transport that knows no peer, so that the others must connect to it. */
-    NettyTransport startAlone(PeerId id, UnaryOperator<NettyOptions> options) throws IOException {
+    public NettyTransport startAlone(PeerId id, UnaryOperator<NettyOptions> options) throws IOException {
         return start(id, Map.of(id, address(id)), options);
     }
 
@@ -62,7 +62,7 @@ final class Cluster implements AutoCloseable {
         return transport;
     }
 
-    void awaitConnected() {
+    public void awaitConnected() {
         transports.forEach((self, transport) -> transports.keySet().stream()
                 .filter(peer -> !peer.equals(self))
                 .forEach(peer -> Await.sure(self + " connects with " + peer, () -> transport.isConnected(peer))));
@@ -73,7 +73,7 @@ final class Cluster implements AutoCloseable {
         transports.values().forEach(NettyTransport::close);
     }
 
-    static int sockets(NettyTransport transport) {
+    public static int sockets(NettyTransport transport) {
         return transport.sockets();
     }
 

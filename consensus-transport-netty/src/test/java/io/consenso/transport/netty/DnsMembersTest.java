@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.PeerId;
+import io.consenso.transport.netty.internal.dns.FakeNameServer;
+import io.consenso.transport.netty.internal.dns.NameServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

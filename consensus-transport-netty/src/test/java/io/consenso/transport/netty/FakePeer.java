@@ -4,6 +4,8 @@ package io.consenso.transport.netty;
 
 import com.google.protobuf.MessageLite;
 import io.consenso.Bytes;
+import io.consenso.transport.netty.internal.wire.ReceivedFrame;
+import io.consenso.transport.netty.internal.wire.WireFormat;
 import io.consenso.transport.netty.proto.FrameHeader;
 import io.consenso.transport.netty.proto.Handshake;
 import io.consenso.transport.netty.proto.Hello;
@@ -23,29 +25,30 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The other side of a connection on a plain socket. It sends only what a test tells it to send. */
-final class FakePeer implements AutoCloseable {
+public final class FakePeer implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private final Socket socket;
     private final DataInputStream in;
     private long instance;
 
-    FakePeer(Socket socket) throws IOException {
+    public FakePeer(Socket socket) throws IOException {
         this.socket = socket;
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
     }
 
-    static FakePeer dial(InetSocketAddress address) throws IOException {
+    public static FakePeer dial(InetSocketAddress address) throws IOException {
         return new FakePeer(new Socket(address.getAddress(), address.getPort()));
     }
 
     /** Connects and completes the handshake as {@code from}. */
-    static FakePeer connected(InetSocketAddress address, String from, String to) throws IOException {
+    public static FakePeer connected(InetSocketAddress address, String from, String to) throws IOException {
         return connected(address, from, to, 0);
     }
 
-    static FakePeer connected(InetSocketAddress address, String from, String to, long instance) throws IOException {
+    public static FakePeer connected(InetSocketAddress address, String from, String to, long instance)
+            throws IOException {
         FakePeer peer = dial(address);
         peer.instance = instance;
         peer.magic().hello(WireFormat.VERSION, "default", from, to).awaitMagic();
@@ -58,7 +61,7 @@ final class FakePeer implements AutoCloseable {
     }
 
     /** Connects as a client. Throws the reason if it is refused. */
-    static FakePeer client(InetSocketAddress address) throws IOException {
+    public static FakePeer client(InetSocketAddress address) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(32 << 10);
         socket.setTcpNoDelay(true);
@@ -89,15 +92,15 @@ final class FakePeer implements AutoCloseable {
         return peer;
     }
 
-    FakePeer magic() throws IOException {
+    public FakePeer magic() throws IOException {
         return raw(bytes(WireFormat.magic()));
     }
 
-    FakePeer hello(int version, String cluster, String from, String to) throws IOException {
+    public FakePeer hello(int version, String cluster, String from, String to) throws IOException {
         return hello(version, version, cluster, from, to);
     }
 
-    FakePeer hello(int lowest, int highest, String cluster, String from, String to) throws IOException {
+    public FakePeer hello(int lowest, int highest, String cluster, String from, String to) throws IOException {
         Hello.Builder hello = Hello.newBuilder()
                 .setLowestVersion(lowest)
                 .setHighestVersion(highest)
@@ -108,27 +111,27 @@ final class FakePeer implements AutoCloseable {
         return record(Handshake.newBuilder().setHello(hello).build());
     }
 
-    FakePeer verdict(String refusal) throws IOException {
+    public FakePeer verdict(String refusal) throws IOException {
         return record(Handshake.newBuilder()
                 .setVerdict(Verdict.newBuilder().setRefusal(refusal))
                 .build());
     }
 
-    FakePeer frame(String group, Bytes payload) throws IOException {
+    public FakePeer frame(String group, Bytes payload) throws IOException {
         return raw(frameBytes(group, payload));
     }
 
-    FakePeer heartbeat() throws IOException {
+    public FakePeer heartbeat() throws IOException {
         return raw(bytes(WireFormat.heartbeat(UnpooledByteBufAllocator.DEFAULT)));
     }
 
-    FakePeer raw(byte... bytes) throws IOException {
+    public FakePeer raw(byte... bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         return this;
     }
 
     /** Encodes a frame with the generated code, and not as the transport does. */
-    static byte[] frameBytes(String group, Bytes payload) {
+    public static byte[] frameBytes(String group, Bytes payload) {
         return frameBytes(FrameHeader.newBuilder().setGroup(group).build(), payload);
     }
 
@@ -153,17 +156,17 @@ final class FakePeer implements AutoCloseable {
         return raw(recordBytes(message));
     }
 
-    void awaitMagic() throws IOException {
+    public void awaitMagic() throws IOException {
         if (in.readInt() != WireFormat.MAGIC) {
             throw new IOException("no magic");
         }
     }
 
-    Handshake nextHandshake() throws IOException {
+    public Handshake nextHandshake() throws IOException {
         return Handshake.parseFrom(nextBody());
     }
 
-    ReceivedFrame nextFrame() throws IOException {
+    public ReceivedFrame nextFrame() throws IOException {
         return ReceivedFrame.parse(nextBody());
     }
 
@@ -175,7 +178,7 @@ final class FakePeer implements AutoCloseable {
     }
 
     /** Reads until the other side closes the connection. */
-    void awaitClosed() {
+    public void awaitClosed() {
         try {
             while (in.read() >= 0) {
                 // Ignore the remaining bytes.
@@ -201,7 +204,7 @@ final class FakePeer implements AutoCloseable {
     }
 
     /** Returns a length and a checksum without a body. */
-    static byte[] prefix(int length, int checksum) {
+    public static byte[] prefix(int length, int checksum) {
         return ByteBuffer.allocate(WireFormat.PREFIX_BYTES)
                 .putInt(length)
                 .putInt(checksum)

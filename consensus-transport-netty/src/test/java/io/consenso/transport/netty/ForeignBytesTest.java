@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.transport.netty.internal.wire.WireFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

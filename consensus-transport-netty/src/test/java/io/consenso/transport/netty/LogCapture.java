@@ -11,11 +11,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Collects the log lines of all transports of this process until it is closed. */
-final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger(NettyTransport.class);
     private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();
 
-    LogCapture() {
+    public LogCapture() {
         logger.setLevel(Level.INFO);
         logger.setAdditive(false);
         logger.addAppender(this);
@@ -28,12 +28,12 @@ final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoClosea
     }
 
     /** Returns the warnings of one transport. */
-    List<String> warnings(String self) {
+    public List<String> warnings(String self) {
         return lines(self, Level.WARN);
     }
 
     /** Returns the INFO lines of one transport. */
-    List<String> infos(String self) {
+    public List<String> infos(String self) {
         return lines(self, Level.INFO);
     }
 

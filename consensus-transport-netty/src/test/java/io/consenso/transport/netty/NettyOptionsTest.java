@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.PeerId;
+import io.consenso.transport.netty.internal.thread.CpuQuota;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ package io.consenso.transport.netty;
 
 import io.consenso.PeerId;
 import io.consenso.spi.Transport;
+import io.consenso.transport.netty.internal.thread.EventLoops;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Fails a test that leaks a buffer or a thread. Runs after the test's own clean-up. */
-final class NoLeaks implements AfterEachCallback {
+public final class NoLeaks implements AfterEachCallback {
+    public NoLeaks() {}
+
     @Override
     public void afterEach(ExtensionContext context) {
         // A thread may still be listed for a moment after it has ended.

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records the frames, connects and disconnects that it receives. */
-final class Recorder implements Receiver {
-    final List<Bytes> frames = new CopyOnWriteArrayList<>();
-    final List<PeerId> connects = new CopyOnWriteArrayList<>();
-    final List<PeerId> disconnects = new CopyOnWriteArrayList<>();
+public final class Recorder implements Receiver {
+    public final List<Bytes> frames = new CopyOnWriteArrayList<>();
+    public final List<PeerId> connects = new CopyOnWriteArrayList<>();
+    public final List<PeerId> disconnects = new CopyOnWriteArrayList<>();
+
+    public Recorder() {}
 
     @Override
     public void onFrame(PeerId from, Bytes frame) {
@@ -29,7 +31,7 @@ final class Recorder implements Receiver {
         disconnects.add(peer);
     }
 
-    void awaitFrame(Bytes frame) {
+    public void awaitFrame(Bytes frame) {
         Await.sure(frame + " arrives", () -> frames.contains(frame));
     }
 }

@@ -2,14 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.transport.netty;
 
-import static io.consenso.transport.netty.TlsSamples.authority;
-import static io.consenso.transport.netty.TlsSamples.certificate;
+import static io.consenso.transport.netty.internal.tls.TlsSamples.authority;
+import static io.consenso.transport.netty.internal.tls.TlsSamples.certificate;
 import static java.time.temporal.ChronoUnit.HOURS;
 import static java.time.temporal.ChronoUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.consenso.transport.netty.internal.tls.TlsSamples;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;

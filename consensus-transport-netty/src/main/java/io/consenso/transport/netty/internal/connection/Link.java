@@ -1,0 +1,125 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty.internal.connection;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.spi.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The link to one peer. At most one connection at a time carries its frames. Thread-safe.
+ *
+ * <p>With several event loops, an old and a new connection of the same peer may be served at the same time. The lock
+ * keeps their frames in order: no frame of the old connection is delivered after the new one is attached.
+ */
+public final class Link {
+    private final PeerId peer;
+    private final Kind kind;
+    private final Receivers receivers;
+    private volatile @Nullable Connection current;
+    private volatile String lastAddress = "";
+    private volatile long contactNanos = System.nanoTime();
+    private volatile long neededNanos = System.nanoTime();
+
+    /** What the other side is. */
+    enum Kind {
+        MEMBER,
+        CLIENT
+    }
+
+    Link(PeerId peer, Receivers receivers) {
+        this(peer, Kind.MEMBER, receivers);
+    }
+
+    Link(PeerId peer, Kind kind, Receivers receivers) {
+        this.peer = peer;
+        this.kind = kind;
+        this.receivers = receivers;
+    }
+
+    PeerId peer() {
+        return peer;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    private boolean reaches(String group) {
+        return kind == Kind.MEMBER || group.startsWith(Transport.FROM_CLIENT);
+    }
+
+    public @Nullable Connection connection() {
+        return current;
+    }
+
+    /**
+     * Makes this the current connection. Returns false if the current one must stay: see {@link
+     * Connection#isReplacedBy}.
+     */
+    synchronized boolean attach(Connection connection) {
+        Connection stale = current;
+        if (stale != null && !stale.isReplacedBy(connection.instance(), connection.isPreferred())) {
+            return false;
+        }
+        current = connection;
+        if (stale != null) {
+            stale.close();
+            receivers.disconnected(peer, this::reaches);
+        }
+        receivers.connected(peer, this::reaches);
+        return true;
+    }
+
+    /** Records that this process needs a connection and has none. */
+    public void onNeed() {
+        neededNanos = System.nanoTime();
+    }
+
+    /** Returns whether this process has not needed a connection for this time, and has had none. */
+    boolean isUnused(long nanos) {
+        return System.nanoTime() - neededNanos >= nanos && isSilent(nanos);
+    }
+
+    /** Records that the peer has connected, even if it is refused. */
+    void onCall() {
+        contactNanos = System.nanoTime();
+    }
+
+    /** Returns whether there is no connection and the peer has not tried to connect for this time. */
+    boolean isSilent(long nanos) {
+        return current == null && System.nanoTime() - contactNanos >= nanos;
+    }
+
+    /** Records the address at which this process has reached the peer, or which the peer has reported. */
+    void foundAt(String address) {
+        lastAddress = address;
+    }
+
+    /** Returns the address of the last call of {@link #foundAt}; an empty string before the first one. */
+    String lastAddress() {
+        return lastAddress;
+    }
+
+    /** Removes the connection and notifies the receivers. Returns false if it was not the current connection. */
+    synchronized boolean detach(Connection connection) {
+        if (current != connection) {
+            return false;
+        }
+        contactNanos = System.nanoTime();
+        current = null;
+        receivers.disconnected(peer, this::reaches);
+        return true;
+    }
+
+    /**
+     * Passes a frame to the receiver of its group. Drops it if the connection is not the current one or the group has
+     * no receiver.
+     */
+    synchronized Receivers.Delivery deliver(Connection connection, Receivers.Subscription to, Bytes payload) {
+        return current == connection && reaches(to.group())
+                ? receivers.deliver(to, peer, payload, kind != Kind.MEMBER)
+                : Receivers.Delivery.DROPPED;
+    }
+}

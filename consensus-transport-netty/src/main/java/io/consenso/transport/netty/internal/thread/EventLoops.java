@@ -1,0 +1,112 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty.internal.thread;
+
+import io.consenso.spi.Surroundings;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.nio.channels.spi.SelectorProvider;
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The event loop group and the matching channel classes: native epoll if it is available, otherwise NIO.
+ *
+ * <p>The host application may use Netty 4.1, which lacks the event loop classes of 4.2, or may lack the epoll jar. Each
+ * variant is therefore in its own nested class. If the classes that it needs are missing, it fails with a {@link
+ * LinkageError}, and the next variant is tried.
+ */
+public record EventLoops(
+        EventLoopGroup group, Class<? extends SocketChannel> client, Class<? extends ServerSocketChannel> server) {
+    /** @param polling how long a thread polls before it sleeps */
+    public static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
+        // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
+        return Surroundings.library().createApart(() -> {
+            var unused = ImmediateEventExecutor.INSTANCE;
+            return startBest(threads, polling, factory);
+        });
+    }
+
+    private static EventLoops startBest(int threads, Duration polling, ThreadFactory factory) {
+        try {
+            if (WithEpoll.isAvailable()) {
+                return WithEpoll.start(threads, polling, factory);
+            }
+        } catch (LinkageError e) {
+            // The epoll classes are missing or belong to Netty 4.1.
+        }
+        return startNio(threads, polling, factory);
+    }
+
+    public static EventLoops startNio(int threads, Duration polling, ThreadFactory factory) {
+        try {
+            return WithNio.start(threads, polling, factory);
+        } catch (LinkageError e) {
+            return WithNetty41.start(threads, factory);
+        }
+    }
+
+    /**
+     * Runs a task periodically, with a fixed delay between two runs. Unlike plain Netty, continues after a run that
+     * throws.
+     */
+    public static Future<?> repeat(EventLoop loop, Runnable task, long delayNanos, long periodNanos) {
+        Runnable safeTask = () -> {
+            try {
+                task.run();
+            } catch (Throwable t) {
+                // Usually the process is out of memory, so logging could fail too. The next run tries again.
+            }
+        };
+        return loop.scheduleWithFixedDelay(safeTask, delayNanos, periodNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private static final class WithEpoll {
+        static boolean isAvailable() {
+            return Epoll.isAvailable();
+        }
+
+        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
+            return new EventLoops(
+                    new LendingEventLoop.Group(
+                            threads, polling, factory, select -> EpollIoHandler.newFactory(0, select)),
+                    EpollSocketChannel.class,
+                    EpollServerSocketChannel.class);
+        }
+    }
+
+    private static final class WithNio {
+        static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
+            return new EventLoops(
+                    new LendingEventLoop.Group(
+                            threads,
+                            polling,
+                            factory,
+                            select -> NioIoHandler.newFactory(SelectorProvider.provider(), select)),
+                    NioSocketChannel.class,
+                    NioServerSocketChannel.class);
+        }
+    }
+
+    /** Does not poll, because Netty 4.1 takes many empty passes for a defect of the selector. */
+    private static final class WithNetty41 {
+        @SuppressWarnings("deprecation") // the only way in 4.1
+        static EventLoops start(int threads, ThreadFactory factory) {
+            return new EventLoops(
+                    new NioEventLoopGroup(threads, factory), NioSocketChannel.class, NioServerSocketChannel.class);
+        }
+    }
+}

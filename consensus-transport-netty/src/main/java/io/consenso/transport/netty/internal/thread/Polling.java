@@ -1,0 +1,94 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.transport.netty.internal.thread;
+
+import io.netty.channel.SelectStrategy;
+import io.netty.util.IntSupplier;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets an event loop poll its sockets for a short time before it sleeps. On a virtual machine, waking a thread can take
+ * longer than a round trip. Between two polls, the thread offers its processor to other threads.
+ *
+ * <p>Polling that finds nothing in time is a loss: it uses the processor, or it has given the processor to a thread that
+ * keeps it for milliseconds. Pauses limit the losses to a twentieth of the time.
+ */
+final class Polling implements SelectStrategy {
+    private static final int PAUSE_FACTOR = 20;
+
+    /** Shorter pauses are skipped if they are rare. */
+    private static final long SKIPPED_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** A longer loss has another cause, for example a pause of the process. */
+    private static final long LOSS_NANOS_MAX = Duration.ofMillis(20).toNanos();
+
+    private final long nanosMax;
+    private final LongSupplier clock;
+    private final BooleanSupplier hasNewTasks;
+    private boolean isPolling;
+    private long sinceNanos;
+    private long pausedUntilNanos;
+
+    /**
+     * @param nanosMax how long to poll before each sleep
+     * @param hasNewTasks whether tasks wait for the event loop
+     */
+    Polling(long nanosMax, LongSupplier clock, BooleanSupplier hasNewTasks) {
+        this.nanosMax = nanosMax;
+        this.clock = clock;
+        this.hasNewTasks = hasNewTasks;
+        pausedUntilNanos = clock.getAsLong() - SKIPPED_PAUSE_NANOS;
+    }
+
+    @Override
+    public int calculateStrategy(IntSupplier readySockets, boolean hasTasks) throws Exception {
+        try {
+            return poll(readySockets, hasTasks);
+        } catch (OutOfMemoryError e) {
+            // An error would end the event loop. The next pass tries again.
+            return 0;
+        }
+    }
+
+    /** Polls once at most, because the event loop must also look for tasks of other threads. */
+    private int poll(IntSupplier readySockets, boolean hasTasks) throws Exception {
+        if (hasTasks) {
+            isPolling = false;
+            return readySockets.get();
+        }
+        long now = clock.getAsLong();
+        if (!isPolling) {
+            sinceNanos = now;
+        }
+        if (now - sinceNanos >= nanosMax || now - pausedUntilNanos < 0) {
+            endWithLoss(now);
+            return SELECT;
+        }
+        int ready = readySockets.get();
+        isPolling = false;
+        if (ready == 0) {
+            yieldProcessor(now);
+        }
+        return ready;
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // correctness does not depend on the yield
+    private void yieldProcessor(long beforeNanos) {
+        Thread.yield();
+        long now = clock.getAsLong();
+        if (now - beforeNanos >= nanosMax) {
+            endWithLoss(now);
+        } else {
+            // The event loop runs new tasks before it calls this object again.
+            isPolling = !hasNewTasks.getAsBoolean();
+        }
+    }
+
+    private void endWithLoss(long nowNanos) {
+        isPolling = false;
+        long leftNanos = Math.max(pausedUntilNanos - nowNanos, -SKIPPED_PAUSE_NANOS);
+        pausedUntilNanos = nowNanos + leftNanos + PAUSE_FACTOR * Math.min(nowNanos - sinceNanos, LOSS_NANOS_MAX);
+    }
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** The event loops and their threads. */
+@NullMarked
+package io.consenso.transport.netty.internal.thread;
+
+import org.jspecify.annotations.NullMarked;
