@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Looks names up in a file with the format of {@code /etc/hosts}, which it reads each time. */
+/**
+ * Looks names up in a file with the format of {@code /etc/hosts}, which it reads each time. Netty's parser loses the
+ * first line after a byte order mark.
+ */
 record HostsFile(Path file) implements SystemResolver.Source {
     /** A comment, or the byte order mark of UTF-8. In a comment, the byte 0x85 of a letter is no line break. */
     private static final Pattern IGNORED = Pattern.compile("^\\xEF\\xBB\\xBF|[#;].*", Pattern.DOTALL);

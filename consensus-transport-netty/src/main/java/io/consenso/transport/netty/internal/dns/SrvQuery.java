@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 
 /**
  * One query for SRV records (RFC 1035, section 4, and RFC 2782). It does not use JNDI, which returns a truncated answer
- * as if it were complete when the server does not answer over TCP.
+ * as if it were complete when the server does not answer over TCP. Netty's resolver reports a failure of the server
+ * as an unknown name, and its codec needs another jar; see {@link SystemResolver}.
  */
 public final class SrvQuery {
     private static final Pattern NAME = Pattern.compile("(?=.{1,253}$)([\\w-]{1,63}\\.)*[\\w-]{1,63}\\.?");

@@ -23,6 +23,10 @@ import java.util.regex.Pattern;
  * settings for the whole JVM could shorten these times.
  *
  * <p>The answer of the JDK follows that of the name servers, because the system may have other sources of names.
+ *
+ * <p>It does not use the resolver of Netty. That one needs two more jars, which a program that lists its jars lacks,
+ * and which must have the version of the program's Netty. It also tries the next search domain after a server has
+ * failed, and so may return another host.
  */
 public final class SystemResolver implements Resolver {
     /** Limits the queries for a peer that is down. */
