@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The other side of a connection on a plain socket. It sends only what a test tells it to send. */
+@SuppressWarnings("exports") // public only for the tests in the packages below
 public final class FakePeer implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 20_000;
 

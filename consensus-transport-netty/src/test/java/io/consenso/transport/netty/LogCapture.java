@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Collects the log lines of all transports of this process until it is closed. */
+@SuppressWarnings("exports") // public only for the tests in the packages below
 public final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger(NettyTransport.class);
     private final List<ILoggingEvent> events = new CopyOnWriteArrayList<>();

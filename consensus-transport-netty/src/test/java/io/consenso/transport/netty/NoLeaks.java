@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Fails a test that leaks a buffer or a thread. Runs after the test's own clean-up. */
+@SuppressWarnings("exports") // public only for the tests in the packages below
 public final class NoLeaks implements AfterEachCallback {
     public NoLeaks() {}
 

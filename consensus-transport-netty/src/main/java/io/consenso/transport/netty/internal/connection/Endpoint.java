@@ -45,7 +45,7 @@ public record Endpoint(
         Memory memory,
         ConnectionLimit connections,
         ConcurrentMap<EventExecutor, Turns> turns) {
-    /** @param keys empty without TLS */
+    /** Returns the state of a new transport. It uses TLS if there are keys. */
     public static Endpoint of(NettyOptions options, Optional<TlsFiles.Source> keys) throws IOException {
         RateLimitedLog log = new RateLimitedLog(options.self());
         Optional<Tls> tls = keys.isPresent() ? Optional.of(new Tls(options, keys.get(), log)) : Optional.empty();

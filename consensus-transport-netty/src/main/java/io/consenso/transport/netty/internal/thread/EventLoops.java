@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record EventLoops(
         EventLoopGroup group, Class<? extends SocketChannel> client, Class<? extends ServerSocketChannel> server) {
-    /** @param polling how long a thread polls before it sleeps */
+    /** Starts event loops whose threads poll for this long before they sleep. */
     public static EventLoops start(int threads, Duration polling, ThreadFactory factory) {
         // Static fields of Netty hold exceptions, whose stacks would keep the classes of the first caller in memory.
         return Surroundings.library().createApart(() -> {
