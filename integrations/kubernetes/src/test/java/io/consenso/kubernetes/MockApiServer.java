@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 
@@ -21,6 +22,7 @@ import javax.net.ssl.SSLContext;
 final class MockApiServer implements AutoCloseable {
     final List<String> requestLines = new CopyOnWriteArrayList<>();
     final AtomicInteger connections = new AtomicInteger();
+    final Semaphore endedConnections = new Semaphore(0);
     volatile String answer = "";
     volatile boolean closesAfterAnswer;
 
@@ -53,6 +55,7 @@ final class MockApiServer implements AutoCloseable {
             } catch (IOException e) {
                 // The client has left, or the server is closed.
             }
+            endedConnections.release();
         }
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +114,15 @@ class StatefulSetMembersTest {
         assertThat(server.connections).hasValue(2);
     }
 
+    /** The pool of the JDK would end the connection after 5 s. */
+    @Test
+    void closeEndsTheConnectionAtOnce() throws Exception {
+        members.read();
+        members.close();
+        assertThat(server.endedConnections.tryAcquire(4, TimeUnit.SECONDS)).isTrue();
+        assertThat(members.read()).hasSize(2);
+    }
+
     @Test
     void chunksAreJoined() throws IOException {
         server.answer = """
@@ -168,6 +178,13 @@ class StatefulSetMembersTest {
                     server.answer = answer;
                     assertFails(words);
                 });
+    }
+
+    @Test
+    void anAnswerThatLacksItsLastByteIsAFailure() {
+        server.closesAfterAnswer = true;
+        server.answer = server.answer.substring(0, server.answer.length() - 1);
+        assertThatIOException().isThrownBy(members::read);
     }
 
     @Test
