@@ -78,11 +78,11 @@ final class AutopilotChecks {
     }
 
     /** Call it before the nodes start. */
-    Faults start(FaultSchedule schedule, Trial<?> trial) {
+    Faults start(FaultSchedule schedule, TrialPlan<?> plan) {
         cluster.autopilot(lists::start, this::options);
         group.group().watchEngines(engine -> steering.watch(engine));
         simulation.afterEachEvent(founding::observe);
-        faults.start(trial.faultyFor(), losesVolumes && !trial.replacesStorage());
+        faults.start(plan.faultyFor(), losesVolumes && !plan.cluster().replacesStorage());
         if (random.nextBoolean()) {
             simulation.after(interval, () -> operator.followList(interval));
         }

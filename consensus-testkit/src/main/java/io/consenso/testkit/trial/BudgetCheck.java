@@ -45,7 +45,7 @@ final class BudgetCheck {
     private boolean wasExhausted;
 
     BudgetCheck(
-            Trial<?> trial,
+            TrialPlan<?> plan,
             boolean isActive,
             Nodes nodes,
             Environment environment,
@@ -55,7 +55,7 @@ final class BudgetCheck {
         this.groups = groups;
         itemBytesMax = environment.entryBytesMax(isActive);
         RandomGenerator random = simulation.random("budget");
-        boolean mayBeSmall = trial.drawsLimits() && !environment.hasLongReplies();
+        boolean mayBeSmall = plan.engine().drawsLimits() && !environment.hasLongReplies();
         if (mayBeSmall && random.nextInt(environment.hasSmallLimits() ? 2 : 6) == 0) {
             NodeOptions small = NodeOptions.builder()
                     .memoryBytesMax(SMALL_BYTES << random.nextInt(2))

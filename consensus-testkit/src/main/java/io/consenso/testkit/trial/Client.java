@@ -75,7 +75,7 @@ final class Client {
     }
 
     private String name() {
-        return cluster.name().equals(Group.NAME) ? String.valueOf(number) : number + " of " + cluster.name();
+        return cluster.name().equals(Environment.FIRST_GROUP) ? String.valueOf(number) : number + " of " + cluster.name();
     }
 
     void start() {

@@ -26,7 +26,7 @@ final class DigestChecks<S extends ReplicatedState> {
     private static final int REPLICAS_MIN = 3;
     private static final int QUICK_COMMANDS = 6;
 
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Nodes nodes;
     private final GroupChecks<S> group;
     private final SimulatedCluster<?> cluster;
@@ -36,8 +36,8 @@ final class DigestChecks<S extends ReplicatedState> {
     private final PeerId other;
     private long index = -1;
 
-    DigestChecks(Trial<S> trial, Nodes nodes, GroupChecks<S> group) {
-        this.trial = trial;
+    DigestChecks(TrialPlan<S> plan, Nodes nodes, GroupChecks<S> group) {
+        this.plan = plan;
         this.nodes = nodes;
         this.group = group;
         cluster = group.cluster();
@@ -66,7 +66,7 @@ final class DigestChecks<S extends ReplicatedState> {
 
     /** A state on disk can write itself only through a view. */
     private boolean canCompareStates() {
-        return trial.comparesWholeStates()
+        return plan.machine().comparesWholeStates()
                 && (group.machines().hasViews() || !group.machines().isDiskState());
     }
 

@@ -34,6 +34,9 @@ record Environment(
         Duration thinking,
         EngineLimits limits,
         StateSize state) {
+    /** The name of the first group. */
+    static final String FIRST_GROUP = "default";
+
     private static final long BYTES_MAX = 64L << 20;
 
     /** The maximum size of an entry with small bounds. */

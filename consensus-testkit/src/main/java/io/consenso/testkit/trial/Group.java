@@ -44,12 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of a run and the observers of their engines, state machines and listeners. */
 final class Group<S extends ReplicatedState> {
-    /** The name of the first group. */
-    static final String NAME = "default";
-
     private static final Duration OPERATOR_INTERVAL = Duration.ofMillis(100);
 
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Simulation simulation;
     private final Environment environment;
     private final Application application;
@@ -77,7 +74,7 @@ final class Group<S extends ReplicatedState> {
     }
 
     Group(
-            Trial<S> trial,
+            TrialPlan<S> plan,
             Machines<S> kind,
             Nodes nodes,
             Environment environment,
@@ -86,19 +83,19 @@ final class Group<S extends ReplicatedState> {
             NewCluster newCluster) {
         this.kind = kind;
         costs = new Costs(() -> history.open().size());
-        this.trial = trial;
+        this.plan = plan;
         this.environment = environment;
         simulation = nodes.simulation();
         application = nodes.application();
         finding = nodes.verdict()::found;
         agreement = new AgreementCheck(finding);
         checks = new CheckedMachine.Checks<>(
-                agreement, new EffectsCheck(history, finding), trial::digest, environment.state(), application);
+                agreement, new EffectsCheck(history, finding), plan.machine()::checkAndDigest, environment.state(), application);
         divergences = new Divergences(finding);
         versions = new VersionCheck(finding);
         counted = new CountedStorages(what -> finding.accept(new AssertionError("one storage: " + what)));
         cluster = newCluster
-                .of(trial.engine(environment.limits()), this::newMachine)
+                .of(plan.engine().create(environment.limits()), this::newMachine)
                 .options(peer -> load.bounded(
                         nodes.library()
                                 .of(peer, environment.options(setup(peer)).toBuilder())
@@ -106,18 +103,18 @@ final class Group<S extends ReplicatedState> {
                                 .build(),
                         peer.equals(cluster().peers().get(0))))
                 .setups(
-                        trial.drawsLimits()
+                        plan.engine().drawsLimits()
                                 ? EnumSet.allOf(MemberSetup.Kind.class)
                                 : EnumSet.of(MemberSetup.Kind.AGREED))
                 .listener(Listener::new)
                 .listener(divergences::listener)
                 .listener(application::listener)
                 .host((node, host) -> application.host(host));
-        disks = new StateDisks(nodes, kind, simulation.random("state disks/" + cluster.name()));
+        disks = new StateDisks(simulation, application, nodes.verdict(), nodes.mayFailWrites(), kind, simulation.random("state disks/" + cluster.name()));
         observer = observer();
         cluster.engine(peer -> watcher.apply(
-                counted.watch(cluster, peer, observed(trial.engine(environment.limits(setup(peer))), peer))));
-        trial.equip(cluster);
+                counted.watch(cluster, peer, observed(plan.engine().create(environment.limits(setup(peer))), peer))));
+        plan.equip(cluster);
     }
 
     /** Sets the faults that affect the nodes, before they start. */
@@ -185,26 +182,26 @@ final class Group<S extends ReplicatedState> {
         Function<PeerId, Log> durable =
                 DurableLogs.ofRuntime(peer -> cluster.node(peer).disk().durable(cluster.name()));
         List<EngineObserver<M>> observers = new ArrayList<>();
-        observers.add(new EngineInvariants<M>(durable).quorum(trial.quorum()));
+        observers.add(new EngineInvariants<M>(durable).quorum(plan.engine().quorum()));
         if (kind.isActive()) {
             // In other styles, entries contain replies of any length.
             observers.add(new UnsyncedBytes<>(environment.unsyncedBytesEver()));
         }
         observers.add(costs.log());
-        observers.addAll(trial.observers(durable));
+        observers.addAll(plan.engine().newObservers(durable));
         return Observers.of(observers);
     }
 
     /** Wraps the engine of a new process. The observer receives its events until this process ends. */
     private <M> EngineFactory<M> observed(EngineFactory<M> engine, PeerId peer) {
         EngineFactory<M> traced = TracedEngine.of(engine, simulation.trace());
-        if (trial.replacesStorage()) {
+        if (plan.cluster().replacesStorage()) {
             // It is unknown what another storage loses in a power failure.
             return traced;
         }
         SimulatedNode node = cluster.node(peer);
         int incarnation = node.incarnations();
-        @SuppressWarnings("unchecked") // all engines of a trial have the same messages
+        @SuppressWarnings("unchecked") // all engines of a plan have the same messages
         EngineObserver<M> own = (EngineObserver<M>) observer;
         return ObservedEngines.observe(traced, own, self -> node.isUp() && node.incarnations() == incarnation);
     }
@@ -212,7 +209,7 @@ final class Group<S extends ReplicatedState> {
     private ReplicatedState newMachine(PeerId peer) {
         StateDisks.Disk disk = disks.start(cluster.node(peer), cluster.name());
         S state = kind.factory().apply(disk::ownDirectory);
-        disk.onFailure(() -> trial.diskFails(state));
+        disk.onFailure(() -> plan.machine().onDiskFailure().accept(state));
         CheckedMachine<S> machine = new CheckedMachine<>(
                 peer, state, checks, disk, version -> versions.raised(peer, version, membersWithCommands(peer)));
         versions.started(peer, version(peer));

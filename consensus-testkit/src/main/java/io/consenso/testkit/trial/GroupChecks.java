@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /** A group with its clients, and the checks that every group of a run must pass. */
 final class GroupChecks<S extends ReplicatedState> {
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Machines<S> machines;
     private final Simulation simulation;
     private final Verdict verdict;
@@ -36,24 +36,24 @@ final class GroupChecks<S extends ReplicatedState> {
 
     /** Creates the group and its clients. */
     GroupChecks(
-            Trial<S> trial,
+            TrialPlan<S> plan,
             Machines<S> machines,
             Nodes nodes,
             Environment environment,
             Load load,
             Group.NewCluster newCluster) {
-        this.trial = trial;
+        this.plan = plan;
         this.machines = machines;
         this.environment = environment;
         simulation = nodes.simulation();
         verdict = nodes.verdict();
         slowdown = environment.slowdown(nodes.groups());
         history = new History(simulation::now);
-        group = new Group<>(trial, machines, nodes, environment, load, history, newCluster);
+        group = new Group<>(plan, machines, nodes, environment, load, history, newCluster);
         costs = group.costs();
         cluster = group.cluster();
         clients =
-                new Clients(cluster, history, trial.workload(), environment, load, nodes.application(), nodes.remote());
+                new Clients(cluster, history, plan.workload(), environment, load, nodes.application(), nodes.remote());
     }
 
     Machines<S> machines() {
@@ -100,7 +100,7 @@ final class GroupChecks<S extends ReplicatedState> {
 
     /** As {@link #electsALeader}, but returns false if an {@link EarlyLoss} has stopped the group for good. */
     boolean outlastsEarlyLosses() {
-        EarlyLoss loss = new EarlyLoss(group, trial.engine(environment.limits()));
+        EarlyLoss loss = new EarlyLoss(group, plan.engine().create(environment.limits()));
         if (group.faults().replacements() == 0 && group.faults().mayBeHalted().isEmpty()) {
             return true;
         }
@@ -219,7 +219,7 @@ final class GroupChecks<S extends ReplicatedState> {
                     peer + " holds " + applied + " of " + group.agreement().size() + " commands");
         }
         cluster.peersWithData()
-                .forEach(peer -> trial.checkAtEnd(group.machine(peer).machine()));
+                .forEach(peer -> plan.machine().checkAtEnd(group.machine(peer).machine()));
     }
 
     /**
@@ -249,7 +249,7 @@ final class GroupChecks<S extends ReplicatedState> {
     void requireRightHistory() {
         HistoryCheck check = new HistoryCheck(history, group.agreement());
         check.requireExactlyOnce();
-        trial.requireLinearizable(check, machines, group.effects());
+        plan.machine().requireLinearizable(check, machines, group.effects());
     }
 
     void require(boolean condition, String what) {

@@ -18,7 +18,7 @@ final class IdleChecks<S extends ReplicatedState> {
      */
     private static final long IDLE_EVENTS_PER_SECOND = 400;
 
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Environment environment;
     private final Simulation simulation;
     private final Verdict verdict;
@@ -27,8 +27,8 @@ final class IdleChecks<S extends ReplicatedState> {
     private final SimulatedCluster<ReplicatedState> cluster;
 
     /** The first of the groups has the load. */
-    IdleChecks(Trial<S> trial, Environment environment, Nodes nodes, List<GroupChecks<S>> groups) {
-        this.trial = trial;
+    IdleChecks(TrialPlan<S> plan, Environment environment, Nodes nodes, List<GroupChecks<S>> groups) {
+        this.plan = plan;
         this.environment = environment;
         this.groups = List.copyOf(groups);
         simulation = nodes.simulation();
@@ -85,10 +85,10 @@ final class IdleChecks<S extends ReplicatedState> {
     }
 
     private boolean isLogTooLong(PeerId peer) {
-        if (trial.replacesStorage()) {
+        if (plan.cluster().replacesStorage()) {
             return false;
         }
-        Log log = cluster.node(peer).storage().log(Group.NAME);
+        Log log = cluster.node(peer).storage().log(Environment.FIRST_GROUP);
         // A witness learns late what is committed, so its snapshot may end before the last entries. Timers add entries.
         long end = cluster.isWitness(peer) || first.machines().hasEffects()
                 ? cluster.status(peer).snapshotIndex()

@@ -34,7 +34,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
     /** How often the leader may crash while only it and a witness have the last entries. */
     private static final int FAILOVERS_MAX = 8;
 
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Environment environment;
     private final Simulation simulation;
     private final Verdict verdict;
@@ -43,8 +43,8 @@ final class RecoveryChecks<S extends ReplicatedState> {
     private final SimulatedCluster<ReplicatedState> cluster;
 
     /** The first of the groups has the load. */
-    RecoveryChecks(Trial<S> trial, Environment environment, Nodes nodes, List<GroupChecks<S>> groups) {
-        this.trial = trial;
+    RecoveryChecks(TrialPlan<S> plan, Environment environment, Nodes nodes, List<GroupChecks<S>> groups) {
+        this.plan = plan;
         this.environment = environment;
         this.groups = List.copyOf(groups);
         simulation = nodes.simulation();
@@ -108,7 +108,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
         if (faults().injected().containsKey(FaultKind.REPLAY)) {
             // A repeated heartbeat of the crashed leader would delay the election.
             passWithoutLoadUntil(
-                    trial.faultyFor().plus(LATE_FRAMES).plus(first.timeouts(1)).toNanos());
+                    plan.faultyFor().plus(LATE_FRAMES).plus(first.timeouts(1)).toNanos());
         }
         PeerId leader = awaitLeaderOfAll();
         PeerId follower = cluster.peers().get(leader.equals(cluster.peers().get(0)) ? 1 : 0);
@@ -140,7 +140,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
      */
     private PeerId crashLeader() {
         for (int attempt = 1; ; attempt++) {
-            if (trial.hasWitness()) {
+            if (plan.cluster().hasWitness()) {
                 // After a restart or an election, a replica is late until the leader has found the end of its log.
                 awaitAllMembers();
                 groups.forEach(GroupChecks::serves);
@@ -151,7 +151,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
                     verdict.passUntil(() -> !isWitnessAheadWithout(leader), first.timeToCatchUp()),
                     "no replica with data catches up with the witness");
             cluster.crash(leader);
-            if (!trial.hasWitness()) {
+            if (!plan.cluster().hasWitness()) {
                 return leader;
             }
             // The last frames of the leader may still arrive.
@@ -167,7 +167,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
 
     /** Returns whether, in some group, the witness is needed for a majority and has an entry that the others lack. */
     private boolean isWitnessAheadWithout(PeerId failed) {
-        if (!trial.hasWitness() || environment.replicas() > 4) {
+        if (!plan.cluster().hasWitness() || environment.replicas() > 4) {
             return false;
         }
         return groups.stream()
@@ -192,7 +192,7 @@ final class RecoveryChecks<S extends ReplicatedState> {
     /** The disk of the leader hangs, and the others must answer. Checked in the runs that fill its buffers, and some more. */
     void servesThoughADiskHangs() {
         boolean isDrawn = simulation.random("hanging disk").nextInt(8) == 0;
-        if (environment.replicas() < 3 || trial.replacesStorage() || !(environment.hasSmallLimits() || isDrawn)) {
+        if (environment.replicas() < 3 || plan.cluster().replacesStorage() || !(environment.hasSmallLimits() || isDrawn)) {
             return;
         }
         PeerId leader = awaitLeaderOfAll();

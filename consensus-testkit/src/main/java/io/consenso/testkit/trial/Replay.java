@@ -23,7 +23,7 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
     private static final String SEEDS_PERCENT = "consenso.seeds.percent";
     private static final String SCHEDULE = "consenso.schedule";
     private static final long FRESH_MAX = 1L << 40;
-    private static final Set<String> OWN = Set.of("Replay", "Trial", "Campaign", "FailureAnalysis", "Run");
+    private static final Set<String> OWN = Set.of("Replay", "Trial", "Campaign", "FailureAnalysis");
 
     /** Returns the Maven command for the running test. The class is needed if the test method is inherited. */
     static Replay byTest(Optional<Class<?>> test) {

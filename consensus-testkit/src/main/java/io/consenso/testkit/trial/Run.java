@@ -37,7 +37,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     /** An upper limit for the frames that the load can cause. */
     private static final long FRAMES_PER_SECOND = 2_000;
 
-    private final Trial<S> trial;
+    private final TrialPlan<S> plan;
     private final Machines<S> machines;
     private final Environment environment;
     private final FaultSchedule schedule;
@@ -60,27 +60,27 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     private boolean grows;
     private boolean isStopped;
 
-    Run(Trial<S> trial, long seed, Optional<FaultSchedule> given, Trace trace) {
-        this.trial = trial;
+    Run(TrialPlan<S> plan, long seed, Optional<FaultSchedule> given, Trace trace) {
+        this.plan = plan;
         simulation = new Simulation(seed, trace);
         verdict = new Verdict(simulation);
-        machines = trial.machines(simulation.random("machines"));
-        Environment drawn = trial.environment(simulation.random("environment"), machines);
-        FaultOptions options = trial.faults(drawn.replicas(), simulation.random("fault limits"));
+        machines = plan.machine().draw(simulation.random("machines"));
+        Environment drawn = plan.drawEnvironment(simulation.random("environment"), machines);
+        FaultOptions options = plan.drawFaults(drawn.replicas(), simulation.random("fault limits"));
         schedule = given.orElseGet(
-                () -> FaultSchedule.draw(simulation.random("faults"), options, drawn.replicas(), trial.faultyFor()));
+                () -> FaultSchedule.draw(simulation.random("faults"), options, drawn.replicas(), plan.faultyFor()));
         RandomGenerator random = simulation.random("groups");
-        boolean mayChange = trial.mayChangeMembers(drawn.replicas(), options);
-        int count = mayChange ? trial.groups(random) : 1;
+        boolean mayChange = plan.mayChangeMembers(drawn.replicas(), options);
+        int count = mayChange ? plan.cluster().drawGroups(random) : 1;
         environment = count > 1 && random.nextInt(4) > 0 ? drawn.withSlowClocks() : drawn;
-        changesMembers = mayChange && (random.nextBoolean() || count > 1 || trial.hasWitness() || letsNodesLeave());
+        changesMembers = mayChange && (random.nextBoolean() || count > 1 || plan.cluster().hasWitness() || letsNodesLeave());
         traffic = new Traffic(simulation::now, environment.links().delayMin().multipliedBy(2));
         nodes = nodes(count, options);
         Load load = environment.hasLongReplies()
                 ? Load.BURSTS
                 : Load.draw(simulation.random("load"), environment.clients());
         first = new GroupChecks<>(
-                trial,
+                plan,
                 machines,
                 nodes,
                 environment,
@@ -91,7 +91,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         for (int number = 2; number <= count; number++) {
             String name = "group" + number;
             groups.add(new GroupChecks<>(
-                    trial,
+                    plan,
                     machines,
                     nodes,
                     environment.ofFurtherGroup(random),
@@ -99,12 +99,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
                     (engine, each) -> cluster.furtherGroup(name, engine, each)));
         }
         budgets = new BudgetCheck(
-                trial,
+                plan,
                 machines.isActive(),
                 nodes,
                 environment,
                 groups.stream().map(GroupChecks::cluster).toList());
-        autopilot = trial.hasAutopilot()
+        autopilot = plan.cluster().hasAutopilot()
                 ? Optional.of(new AutopilotChecks(first, environment, verdict, options))
                 : Optional.empty();
     }
@@ -179,12 +179,12 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     /** Returns false if a group has lost too many disks to go on. */
     private boolean outlastsFaults() {
         if (autopilot.isEmpty()) {
-            verdict.pass(trial.faultyFor());
+            verdict.pass(plan.faultyFor());
             mend();
             isStopped = !groups.stream().allMatch(GroupChecks::outlastsEarlyLosses);
             return !isStopped;
         }
-        if (!autopilot.get().pass(trial.faultyFor())) {
+        if (!autopilot.get().pass(plan.faultyFor())) {
             return false;
         }
         mend();
@@ -195,7 +195,7 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
     }
 
     private void recovers(List<FeedChecks> feeds) {
-        RecoveryChecks<S> recovery = new RecoveryChecks<>(trial, environment, nodes, groups);
+        RecoveryChecks<S> recovery = new RecoveryChecks<>(plan, environment, nodes, groups);
         long settledAt = recovery.serves();
         recovery.servesWithoutItsLeader(settledAt);
         recovery.servesThoughADiskHangs();
@@ -206,9 +206,9 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         groups.forEach(GroupChecks::requireLittleLogging);
         recovery.logsCommandsOnceAfterALoss(traffic);
         first.requireNone(traffic.excessRepetitions());
-        new IdleChecks<>(trial, environment, nodes, groups).rests(feeds);
+        new IdleChecks<>(plan, environment, nodes, groups).rests(feeds);
         budgets.requireIdle(first.timeToCatchUp());
-        new DigestChecks<>(trial, nodes, first).run();
+        new DigestChecks<>(plan, nodes, first).run();
         closes();
         budgets.requireEmpty();
     }
@@ -224,15 +224,15 @@ final class Run<S extends ReplicatedState> implements AutoCloseable {
         cluster.listener(simulation.trace()::listener).onDiskReplaced(this::diskLost);
         List<SimulatedCluster<ReplicatedState>> clusters =
                 groups.stream().map(GroupChecks::cluster).toList();
-        Faults faults = autopilot.map(checks -> checks.start(schedule, trial)).orElseGet(() -> withOperator(clusters));
-        if (!trial.replacesStorage()) {
+        Faults faults = autopilot.map(checks -> checks.start(schedule, plan)).orElseGet(() -> withOperator(clusters));
+        if (!plan.cluster().replacesStorage()) {
             faults.loseDisksAtAnyTime();
         }
         groups.forEach(group -> group.group().suffers(faults));
-        nodes.library().start(clusters, trial.faultyFor());
+        nodes.library().start(clusters, plan.faultyFor());
         nodes.remote()
                 .ifPresent(remote ->
-                        remote.injectFaults(cluster.peers(), trial.faultyFor().toNanos()));
+                        remote.injectFaults(cluster.peers(), plan.faultyFor().toNanos()));
         cluster.start();
         groups.forEach(group -> group.clients().start());
         if (machines.hasViews()) {

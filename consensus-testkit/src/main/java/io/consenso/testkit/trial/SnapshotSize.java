@@ -28,9 +28,9 @@ record SnapshotSize(long bytes) {
     /** Returns nothing while the description of the snapshot is damaged. */
     private static Optional<SnapshotStore.Stored> newestSnapshot(Storage storage) {
         try {
-            return storage.snapshots(Group.NAME).latest();
+            return storage.snapshots(Environment.FIRST_GROUP).latest();
         } catch (UncheckedIOException e) {
-            if (storage.damage(Group.NAME).isEmpty()) {
+            if (storage.damage(Environment.FIRST_GROUP).isEmpty()) {
                 throw e;
             }
             return Optional.empty();

@@ -60,13 +60,13 @@ final class StateDisks {
     private boolean hasRestarted;
     private int failures;
 
-    StateDisks(Nodes nodes, Machines<?> machines, RandomGenerator random) {
-        simulation = nodes.simulation();
-        application = nodes.application();
-        verdict = nodes.verdict();
+    StateDisks(Simulation simulation, Application application, Verdict verdict, boolean mayFailWrites, Machines<?> machines, RandomGenerator random) {
+        this.simulation = simulation;
+        this.application = application;
+        this.verdict = verdict;
         this.machines = machines;
         this.random = random;
-        fails = nodes.mayFailWrites() && machines.hasFiles() && random.nextBoolean();
+        fails = mayFailWrites && machines.hasFiles() && random.nextBoolean();
         restartAfter = 1 + random.nextInt(COMMANDS_BEFORE_RESTART_MAX);
     }
 

@@ -76,10 +76,10 @@ final class Subscriber {
      */
     record Contact(SimulatedNode node, Supplier<Optional<? extends GroupCalls>> calls) {}
 
-    Subscriber(Nodes nodes, Feed feed, String name, Function<RandomGenerator, Contact> contacts) {
-        simulation = nodes.simulation();
-        application = nodes.application();
-        finding = nodes.verdict()::found;
+    Subscriber(Simulation simulation, Application application, Verdict verdict, Feed feed, String name, Function<RandomGenerator, Contact> contacts) {
+        this.simulation = simulation;
+        this.application = application;
+        finding = verdict::found;
         this.feed = feed;
         this.name = name;
         this.contacts = contacts;

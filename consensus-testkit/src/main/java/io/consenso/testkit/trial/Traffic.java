@@ -41,7 +41,7 @@ final class Traffic implements FrameFilter {
             slept++;
         } else if (SNAPSHOT_REQUEST.isOf(frame)) {
             requested(new Request(group, to, frame));
-        } else if (FORWARD.isOf(frame) && losesForward && group.equals(Group.NAME)) {
+        } else if (FORWARD.isOf(frame) && losesForward && group.equals(Environment.FIRST_GROUP)) {
             losesForward = false;
             return Verdict.DROP;
         }

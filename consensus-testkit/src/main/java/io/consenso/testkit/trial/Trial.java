@@ -155,10 +155,6 @@ public final class Trial<S extends ReplicatedState> {
         return this;
     }
 
-    boolean comparesWholeStates() {
-        return comparesWholeStates;
-    }
-
     /** Sets the possible numbers of replicas; each run draws one. Default: 3 or 5. */
     public Trial<S> replicas(Integer... sizes) {
         replicas = List.of(sizes);
@@ -189,10 +185,6 @@ public final class Trial<S extends ReplicatedState> {
         return this;
     }
 
-    boolean hasWitness() {
-        return hasWitness;
-    }
-
     /**
      * Starts each replica with an {@link io.consenso.autopilot.Autopilot}, and no operator changes the members. The list of
      * the wanted members changes and differs between the processes, its sources fail, and unwanted processes are closed. With
@@ -202,10 +194,6 @@ public final class Trial<S extends ReplicatedState> {
     public Trial<S> withAutopilot() {
         hasAutopilot = true;
         return this;
-    }
-
-    boolean hasAutopilot() {
-        return hasAutopilot;
     }
 
     /** Sets the possible numbers of clients; each run draws one. Default: 2, 4 or 8. */
@@ -383,111 +371,27 @@ public final class Trial<S extends ReplicatedState> {
 
     /** Executes one run. Throws {@link FailedRun} if it fails. */
     TrialReport attempt(long seed, Optional<FaultSchedule> given, Trace trace) {
-        try (Run<S> run = new Run<>(this, seed, given, trace)) {
+        try (Run<S> run = new Run<>(plan(), seed, given, trace)) {
             return run.go();
         }
     }
 
-    Environment environment(RandomGenerator random, Machines<S> drawn) {
-        return Environment.draw(random, replicas, clients, electionTimeout, engines.isPresent(), drawn.isActive())
-                .fitTo(drawn, random);
-    }
-
-    EngineFactory<?> engine(EngineLimits limits) {
-        return engines.<EngineFactory<?>>map(maker -> maker.apply(limits)).orElse(engine);
-    }
-
-    boolean drawsLimits() {
-        return engines.isPresent();
-    }
-
-    Machines<S> machines(RandomGenerator random) {
-        return Machines.of(machines.apply(random));
-    }
-
-    void diskFails(S state) {
-        onDiskFailure.accept(state);
-    }
-
-    Workload workload() {
-        return workload;
-    }
-
-    /** Draws the options of a schedule. In a quarter of the runs, any number of nodes is down or cut off at once. */
-    FaultOptions faults(int size, RandomGenerator random) {
-        FaultOptions minority = FaultOptions.everything((size - 1) / 2);
-        return faults.apply(random.nextInt(4) == 0 ? minority.withLimits(size, size) : minority);
-    }
-
-    /** Returns whether the members of a group may change although the schedule lets no node leave. */
-    boolean mayChangeMembers(int size, FaultOptions options) {
-        Membership all = Membership.of(IntStream.rangeClosed(1, size)
-                .mapToObj(number -> PeerId.of("n" + number))
-                .toList());
-        return options.kinds().contains(FaultKind.LEAVE)
-                && engine.writeQuorum(all) == all.majority()
-                && engine.electionQuorum(all) == all.majority();
-    }
-
-    /** Draws the number of groups of a run. */
-    int groups(RandomGenerator random) {
-        return replacesStorage() || hasAutopilot ? 1 : groups.get(random.nextInt(groups.size()));
-    }
-
-    /** Returns the observers. Their message type is not checked. */
-    @SuppressWarnings("unchecked")
-    <M> List<EngineObserver<M>> observers(Function<PeerId, Log> durable) {
-        List<EngineObserver<M>> made = new ArrayList<>();
-        observers.forEach(maker -> made.add((EngineObserver<M>) maker.apply(durable)));
-        return made;
-    }
-
-    BiPredicate<Membership, Set<PeerId>> quorum() {
-        return quorum;
-    }
-
-    Duration faultyFor() {
-        return faultyFor;
-    }
-
-    /** Checks a history against the specification, if there is one. */
-    void requireLinearizable(HistoryCheck history, Machines<?> drawn, EffectsCheck effects) {
-        if (checksLinearizability) {
-            model.ifPresentOrElse(
-                    maker -> history.requireLinearizable(maker.get()),
-                    () -> history.requireLinearizable(drawn, effects));
-        }
-    }
-
-    boolean replacesStorage() {
-        return storage.isPresent();
-    }
-
-    void equip(SimulatedCluster<?> cluster) {
-        wrongEngine.apply(cluster.peers().size()).ifPresent(cluster::wrongEngine);
-        cluster.closingMachines();
-        storage.ifPresent(cluster::storage);
-        transport.ifPresent(cluster::transport);
-        if (hasWitness) {
-            cluster.witnesses(cluster.peers().get(cluster.peers().size() - 1));
-        }
-    }
-
-    /** Runs the checks of the state and returns the value that replicas compare. */
-    long digest(S state) {
-        invariants.forEach((name, check) -> check(name, check, state));
-        return digest.applyAsLong(state);
-    }
-
-    void checkAtEnd(S state) {
-        endings.forEach((name, check) -> check(name, check, state));
-    }
-
-    private static <T> void check(String name, Consumer<T> check, T state) {
-        try {
-            check.accept(state);
-        } catch (AssertionError e) {
-            throw new AssertionError(name + ": " + e.getMessage(), e);
-        }
+    private TrialPlan<S> plan() {
+        return new TrialPlan<>(
+                new EnginePlan(engine, engines, wrongEngine, electionTimeout, observers, quorum),
+                new MachinePlan<>(
+                        machines,
+                        onDiskFailure,
+                        invariants,
+                        endings,
+                        digest,
+                        comparesWholeStates,
+                        model,
+                        checksLinearizability),
+                new ClusterPlan(replicas, groups, hasWitness, hasAutopilot, storage, transport),
+                clients,
+                workload,
+                faults,
+                faultyFor);
     }
 }
