@@ -281,10 +281,6 @@ public final class CoordinationMachine implements StateMachine {
         return queues.first(key);
     }
 
-    static com.google.protobuf.ByteString toByteString(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer());
-    }
-
     /** Forwards each event to all observers. */
     private static final class Observers implements MachineObserver {
         private final List<MachineObserver> all = new ArrayList<>();

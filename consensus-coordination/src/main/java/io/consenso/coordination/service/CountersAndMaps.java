@@ -3,6 +3,7 @@
 package io.consenso.coordination.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.coordination.service.proto.ChangeCounter;
 import io.consenso.coordination.service.proto.ChangeEntry;
@@ -69,7 +70,7 @@ final class CountersAndMaps {
         boolean isContinued = query.hasAfter() && query.getAfter().compareTo(query.getPrefix()) >= 0;
         KeysReply.Builder reply = KeysReply.newBuilder();
         keysFrom(query, isContinued ? query.getAfter() : query.getPrefix(), !isContinued)
-                .limit(Math.min(Integer.toUnsignedLong(query.getLimit()), SharedMap.KEYS_MAX))
+                .limit(Math.min(Integer.toUnsignedLong(query.getLimit()), Limits.KEYS_MAX))
                 .forEachOrdered(reply::addKeys);
         return reply.build();
     }
@@ -161,5 +162,10 @@ final class CountersAndMaps {
 
     static Bytes bytes(ByteString value) {
         return Bytes.wrap(value.toByteArray());
+    }
+
+    /** Returns the value of an entry for a message, without a copy. */
+    static ByteString toByteString(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer());
     }
 }

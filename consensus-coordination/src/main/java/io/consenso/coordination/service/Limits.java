@@ -13,5 +13,8 @@ package io.consenso.coordination.service;
  * @param valueBytes the maximum size of a value in a map
  */
 record Limits(int nameBytes, int names, int waiters, int entries, int valueBytes) {
+    /** The largest number of keys in the answer to one query. */
+    static final int KEYS_MAX = 1_000;
+
     static final Limits DEFAULTS = new Limits(256, 100_000, 10_000, 100_000, 1 << 16);
 }

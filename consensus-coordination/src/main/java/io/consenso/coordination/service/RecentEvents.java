@@ -104,7 +104,7 @@ final class RecentEvents implements MachineObserver {
     public void entryChanged(String map, String key, Optional<Bytes> value, long version, long index) {
         EntryChange.Builder change =
                 EntryChange.newBuilder().setMap(map).setKey(key).setVersion(version);
-        value.map(CoordinationMachine::toByteString).ifPresent(change::setValue);
+        value.map(CountersAndMaps::toByteString).ifPresent(change::setValue);
         add(Event.newBuilder().setEntry(change));
     }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SharedMap {
     /** The largest number of keys that one call of {@link #keys} returns. */
-    public static final int KEYS_MAX = 1_000;
+    public static final int KEYS_MAX = Limits.KEYS_MAX;
 
     private final CoordinationClient client;
     private final String name;
@@ -101,7 +101,7 @@ public final class SharedMap {
 
     /** Writes the entry and returns its new version. */
     public CompletableFuture<Long> put(String key, Bytes value) {
-        return change(entryOf(key).setValue(CoordinationMachine.toByteString(value)))
+        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)))
                 .thenApply(EntryReply::getVersion);
     }
 
@@ -116,7 +116,7 @@ public final class SharedMap {
      */
     public CompletableFuture<Optional<Long>> compareAndSet(String key, long version, Bytes value) {
         return change(entryOf(key)
-                        .setValue(CoordinationMachine.toByteString(value))
+                        .setValue(CountersAndMaps.toByteString(value))
                         .setExpectedVersion(version))
                 .thenApply(reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
     }

@@ -77,7 +77,7 @@ final class Commands {
                 .setChangeEntry(ChangeEntry.newBuilder()
                         .setMap(map)
                         .setKey(key)
-                        .setValue(CoordinationMachine.toByteString(Bytes.ofUtf8(value))))
+                        .setValue(CountersAndMaps.toByteString(Bytes.ofUtf8(value))))
                 .build();
     }
 
