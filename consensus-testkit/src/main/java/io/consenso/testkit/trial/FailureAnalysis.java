@@ -7,6 +7,7 @@ import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.faults.FaultSchedules;
 import io.consenso.testkit.picture.SpaceTimeDiagram;
 import io.consenso.testkit.trace.Trace;
+import io.consenso.testkit.trial.internal.run.FailedRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,0 +1,76 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial.internal.check;
+
+import io.consenso.testkit.history.History;
+import io.consenso.testkit.history.Linearizability;
+import io.consenso.testkit.history.Model;
+import io.consenso.testkit.history.Operation;
+import io.consenso.testkit.trial.internal.environment.Machines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Compares the results that clients received with the commands that replicas applied. */
+public record HistoryCheck(History history, AgreementCheck agreement) {
+    public void requireExactlyOnce() {
+        for (Operation operation : history.operations()) {
+            int times = agreement.timesApplied(operation.id());
+            if (operation.kind() == Operation.Kind.COMMAND && !isPossible(operation, times)) {
+                throw new AssertionError(
+                        "applied " + times + " times: operation " + operation.id() + " of " + operation);
+            }
+        }
+    }
+
+    /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
+    public void requireLinearizable(Model<?> model) {
+        if (unexplained(model).isPresent()) {
+            Linearizability.check(history, model).requireLinearizable();
+        }
+    }
+
+    /** Uses the state machine itself as the model. Other orders are tried only with one that is cheap to copy. */
+    public void requireLinearizable(Machines<?> machines, EffectsCheck effects) {
+        Optional<Operation> unexplained;
+        try (ReplayedMachine model = new ReplayedMachine(machines, agreement, effects)) {
+            unexplained = unexplained(model);
+        }
+        if (unexplained.isPresent() && machines.arePlain()) {
+            Model<?> copied = Model.ofApplied(machines::createPlain, operation -> agreement.appliedAs(operation.id()));
+            Linearizability.check(history, copied).requireLinearizable();
+        } else if (unexplained.isPresent()) {
+            throw new AssertionError(
+                    "not linearizable: one state machine that applies the log does not explain operation "
+                            + unexplained.get().id() + " of " + unexplained.get());
+        }
+    }
+
+    private <T> Optional<Operation> unexplained(Model<T> model) {
+        Map<String, List<Operation>> objects = new TreeMap<>();
+        boolean isOne = history.operations().stream()
+                .anyMatch(operation -> operation.key().isEmpty());
+        for (Operation operation : history.operations()) {
+            objects.computeIfAbsent(isOne ? "" : operation.key(), key -> new ArrayList<>())
+                    .add(operation);
+        }
+        for (List<Operation> operations : objects.values()) {
+            Optional<Operation> unexplained = new AppliedOrder<>(model, agreement, operations).unexplained();
+            if (unexplained.isPresent()) {
+                return unexplained;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the result fits. A command is not applied if {@code decide} or {@code execute} throws. */
+    private static boolean isPossible(Operation operation, int times) {
+        return switch (operation.outcome()) {
+            case OK -> times == 1 || (times == 0 && operation.isRejected());
+            case FAILED -> times == 0;
+            case UNKNOWN, PENDING -> times <= 1;
+        };
+    }
+}

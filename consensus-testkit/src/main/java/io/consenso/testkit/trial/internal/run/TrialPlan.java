@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial.internal.run;
+
+import io.consenso.ReplicatedState;
+import io.consenso.testkit.faults.FaultKind;
+import io.consenso.testkit.faults.FaultOptions;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.trial.Workload;
+import io.consenso.testkit.trial.internal.environment.Environment;
+import io.consenso.testkit.trial.internal.environment.Machines;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * The settings of a trial, from which each run draws its conditions.
+ *
+ * @param clients the possible numbers of clients
+ * @param faults changes which faults occur
+ * @param faultyFor how long faults occur, in virtual time
+ */
+public record TrialPlan<S extends ReplicatedState>(
+        EnginePlan engine,
+        MachinePlan<S> machine,
+        ClusterPlan cluster,
+        List<Integer> clients,
+        Workload workload,
+        UnaryOperator<FaultOptions> faults,
+        Duration faultyFor) {
+    Environment drawEnvironment(RandomGenerator random, Machines<S> drawn) {
+        return Environment.draw(
+                        random,
+                        cluster.replicas(),
+                        clients,
+                        engine.electionTimeout(),
+                        engine.drawsLimits(),
+                        drawn.isActive())
+                .fitTo(drawn, random);
+    }
+
+    /** Draws the options of a schedule. In a quarter of the runs, any number of nodes is down or cut off at once. */
+    FaultOptions drawFaults(int size, RandomGenerator random) {
+        FaultOptions minority = FaultOptions.everything((size - 1) / 2);
+        return faults.apply(random.nextInt(4) == 0 ? minority.withLimits(size, size) : minority);
+    }
+
+    /** Returns whether the members of a group may change although the schedule lets no node leave. */
+    boolean mayChangeMembers(int size, FaultOptions options) {
+        return options.kinds().contains(FaultKind.LEAVE) && engine.usesMajorities(size);
+    }
+
+    void equip(SimulatedCluster<?> group) {
+        engine.wrong().apply(group.peers().size()).ifPresent(group::wrongEngine);
+        group.closingMachines();
+        cluster.equip(group);
+    }
+}
