@@ -5,6 +5,7 @@ package io.consenso.paxos;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.parts.ForwardedReads;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.Optional;
 import java.util.OptionalLong;
 

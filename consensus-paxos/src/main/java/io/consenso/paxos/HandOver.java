@@ -4,6 +4,7 @@ package io.consenso.paxos;
 
 import io.consenso.PeerId;
 import io.consenso.engine.parts.ReadLease;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.ToLongFunction;

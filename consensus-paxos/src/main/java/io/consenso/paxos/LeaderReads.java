@@ -6,6 +6,8 @@ import io.consenso.PeerId;
 import io.consenso.engine.parts.ReadLease;
 import io.consenso.engine.parts.ReadRounds;
 import io.consenso.paxos.Peers.Peer;
+import io.consenso.paxos.internal.quorum.WindowQuorums;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.function.ToLongFunction;
 
 /**

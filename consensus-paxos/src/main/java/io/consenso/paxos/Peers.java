@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.paxos.internal.quorum.WindowQuorums;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

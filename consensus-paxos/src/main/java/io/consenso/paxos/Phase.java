@@ -5,6 +5,8 @@ package io.consenso.paxos;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine.Proposal;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,6 +4,7 @@ package io.consenso.paxos;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -4,6 +4,8 @@ package io.consenso.paxos;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.paxos.internal.quorum.Promises;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -4,10 +4,11 @@ package io.consenso.paxos;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
-import io.consenso.paxos.Message.Nack;
-import io.consenso.paxos.Message.Poll;
-import io.consenso.paxos.Message.PollReply;
-import io.consenso.paxos.Message.TakeOver;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message.Nack;
+import io.consenso.paxos.internal.wire.Message.Poll;
+import io.consenso.paxos.internal.wire.Message.PollReply;
+import io.consenso.paxos.internal.wire.Message.TakeOver;
 import java.util.Optional;
 
 /**

@@ -3,8 +3,9 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
-import io.consenso.paxos.Message.ReadProbe;
-import io.consenso.paxos.Message.ReadProbeReply;
+import io.consenso.paxos.internal.quorum.WindowQuorums;
+import io.consenso.paxos.internal.wire.Message.ReadProbe;
+import io.consenso.paxos.internal.wire.Message.ReadProbeReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;

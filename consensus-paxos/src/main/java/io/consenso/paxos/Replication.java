@@ -4,6 +4,9 @@ package io.consenso.paxos;
 
 import io.consenso.PeerId;
 import io.consenso.paxos.Peers.Peer;
+import io.consenso.paxos.internal.log.SlotMap;
+import io.consenso.paxos.internal.wire.EntryLists;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;

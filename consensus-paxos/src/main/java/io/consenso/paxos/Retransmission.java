@@ -3,7 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
-import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.paxos.Peers.Peer;
 import io.consenso.spi.Entry;

@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.paxos.internal.wire.Ballot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

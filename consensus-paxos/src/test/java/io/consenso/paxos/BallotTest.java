@@ -5,6 +5,7 @@ package io.consenso.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.consenso.paxos.internal.wire.Ballot;
 import org.junit.jupiter.api.Test;
 
 class BallotTest {

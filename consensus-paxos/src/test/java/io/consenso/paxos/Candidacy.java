@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress.Fetch;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,6 +19,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Membership;
 import io.consenso.engine.MembershipChange;
+import io.consenso.paxos.internal.quorum.Configurations;
+import io.consenso.paxos.internal.wire.Ballot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

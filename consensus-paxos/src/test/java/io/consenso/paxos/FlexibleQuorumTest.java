@@ -6,6 +6,7 @@ import static io.consenso.paxos.PaxosClusters.T;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import org.junit.jupiter.api.Test;

@@ -23,6 +23,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

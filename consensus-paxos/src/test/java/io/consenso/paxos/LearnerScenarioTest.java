@@ -23,6 +23,8 @@ import io.consenso.Role;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.Progress.Fetch;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.log.HardState;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

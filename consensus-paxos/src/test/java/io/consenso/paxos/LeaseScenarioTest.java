@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Role;
 import io.consenso.engine.Progress.ReadGrant;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.LeaseContract;
 import io.consenso.testkit.engine.EngineCluster;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.EngineFactory;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import java.util.function.UnaryOperator;

@@ -19,6 +19,7 @@ import io.consenso.Membership;
 import io.consenso.engine.MembershipChange;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;

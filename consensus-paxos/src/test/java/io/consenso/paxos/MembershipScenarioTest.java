@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import io.consenso.testkit.engine.Envelope;

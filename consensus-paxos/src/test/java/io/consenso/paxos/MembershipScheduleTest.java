@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.RandomSchedule;
 import io.consenso.testkit.trial.Seeds;

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.engine.MembershipChange;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,9 @@ import static io.consenso.paxos.PaxosClusters.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Role;
+import io.consenso.paxos.internal.log.HardState;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import io.consenso.testkit.trial.Seeds;

@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.paxos.PaxosOptions.QuorumSizes;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import java.time.Duration;
 import java.util.Set;

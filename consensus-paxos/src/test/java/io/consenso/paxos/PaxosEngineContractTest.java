@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.EngineContract;
 import io.consenso.testkit.engine.TestedEngine;
 

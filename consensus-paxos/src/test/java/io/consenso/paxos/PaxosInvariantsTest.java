@@ -14,6 +14,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
 import io.consenso.SnapshotMeta;
+import io.consenso.paxos.internal.log.HardState;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,8 @@ import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
 import io.consenso.testkit.engine.EngineObserver;

@@ -18,6 +18,7 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.paxos;
 
+import io.consenso.paxos.internal.log.HardState;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineScripts;
 import io.consenso.testkit.engine.ScriptEngine;
 import io.consenso.testkit.engine.ScriptEpochs;

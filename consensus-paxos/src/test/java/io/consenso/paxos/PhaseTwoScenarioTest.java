@@ -21,6 +21,8 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;

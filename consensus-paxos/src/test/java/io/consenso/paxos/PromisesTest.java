@@ -8,6 +8,9 @@ import static io.consenso.paxos.EngineHarness.ballot;
 import static io.consenso.paxos.EngineHarness.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.paxos.internal.quorum.Promises;
+import io.consenso.paxos.internal.quorum.Quorums;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.Collections;

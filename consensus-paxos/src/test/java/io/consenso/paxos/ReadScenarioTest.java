@@ -16,6 +16,7 @@ import io.consenso.Role;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.ReadGrant;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineCluster;
 import io.consenso.testkit.engine.EngineReplica;
 import java.util.List;

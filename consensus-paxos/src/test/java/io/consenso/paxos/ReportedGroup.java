@@ -15,6 +15,8 @@ import io.consenso.SnapshotMeta;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.log.HardState;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.testkit.engine.EngineObserver;

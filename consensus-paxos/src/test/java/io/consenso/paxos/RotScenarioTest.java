@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Role;
 import io.consenso.engine.Ready;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.spi.Entry;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
+import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.spi.Entry;
 import io.consenso.testkit.engine.Violations;
 import java.util.Collection;

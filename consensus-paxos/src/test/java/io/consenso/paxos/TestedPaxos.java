@@ -3,6 +3,7 @@
 package io.consenso.paxos;
 
 import io.consenso.engine.EngineFactory;
+import io.consenso.paxos.internal.wire.Message;
 import io.consenso.testkit.engine.EngineLimits;
 import io.consenso.testkit.engine.ProtocolInvariants;
 import io.consenso.testkit.engine.TestedEngine;

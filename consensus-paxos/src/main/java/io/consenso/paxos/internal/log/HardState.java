@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.log;
 
 import static io.consenso.engine.parts.internal.FieldWriter.numberSize;
 
@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.engine.parts.internal.FieldWriter;
+import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.paxos.proto.StoredPromise;
 
 /**
@@ -18,11 +19,11 @@ import io.consenso.paxos.proto.StoredPromise;
  * @param watermark every slot up to this one is chosen
  * @param incarnation a random number that this member drew for its storage; part of its ballots
  */
-record HardState(long promised, long watermark, int incarnation) {
+public record HardState(long promised, long watermark, int incarnation) {
     /** The state before the first promise. */
-    static final HardState INITIAL = new HardState(Ballot.ZERO, 0, 0);
+    public static final HardState INITIAL = new HardState(Ballot.ZERO, 0, 0);
 
-    HardState {
+    public HardState {
         if (promised < Ballot.ZERO || watermark < 0 || incarnation < 0 || incarnation >= Ballot.INCARNATIONS) {
             throw new InvariantViolation("invalid acceptor state: promised " + promised + ", watermark " + watermark
                     + ", incarnation " + incarnation);
@@ -30,7 +31,7 @@ record HardState(long promised, long watermark, int incarnation) {
     }
 
     /** Needs no builder, because nearly every write contains a new watermark. */
-    Bytes encode() {
+    public Bytes encode() {
         return new FieldWriter(numberSize(promised) + numberSize(watermark) + numberSize(incarnation))
                 .number(StoredPromise.PROMISED_FIELD_NUMBER, promised)
                 .number(StoredPromise.WATERMARK_FIELD_NUMBER, watermark)
@@ -38,7 +39,7 @@ record HardState(long promised, long watermark, int incarnation) {
                 .toBytes();
     }
 
-    static HardState decode(Bytes bytes) {
+    public static HardState decode(Bytes bytes) {
         try {
             StoredPromise stored = StoredPromise.parseFrom(bytes.toArray());
             return new HardState(stored.getPromised(), stored.getWatermark(), stored.getIncarnation());

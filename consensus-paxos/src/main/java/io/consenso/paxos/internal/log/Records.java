@@ -1,11 +1,12 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.log;
 
 import io.consenso.Bytes;
 import io.consenso.LogPosition;
 import io.consenso.engine.InvariantViolation;
-import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.internal.wire.Ballot;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.LogView;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
  * <p>Records are votes. The ballot of a record never decreases, and only compaction below a durable snapshot deletes a
  * record.
  */
-final class Records {
+public final class Records {
     private static final long INSPECTED_BYTES = 1 << 20;
     private static final long INSPECTED_SLOTS = 1024;
 
@@ -45,7 +46,7 @@ final class Records {
     private Optional<LogPosition> compactTo = Optional.empty();
 
     /** Opens the stored records. Looks for damaged ones and for changes of the members above slot {@code readable}. */
-    Records(LogView stored, long readable) {
+    public Records(LogView stored, long readable) {
         this.stored = stored;
         floor = stored.floor();
         last = stored.lastIndex();
@@ -89,7 +90,7 @@ final class Records {
     }
 
     /** Returns the records in a range of slots (both ends included) that change the members. */
-    List<Entry> memberships(long from, long to) {
+    public List<Entry> memberships(long from, long to) {
         if (memberships.isEmpty() || from > to) {
             return List.of();
         }
@@ -97,22 +98,22 @@ final class Records {
     }
 
     /** Returns whether a record above the slot changes the members. */
-    boolean hasMembershipAfter(long slot) {
+    public boolean hasMembershipAfter(long slot) {
         return !memberships.isEmpty() && memberships.lastKey() > slot;
     }
 
     /** Returns the last compacted position. Up to here, a snapshot replaces the records. */
-    LogPosition floor() {
+    public LogPosition floor() {
         return floor;
     }
 
     /** Returns the highest slot with a record, or the floor if there is none. */
-    long last() {
+    public long last() {
         return last;
     }
 
     /** Returns the slots in a range (both ends included) whose vote can no longer be read. */
-    List<Slots> faulty(long from, long to) {
+    public List<Slots> faulty(long from, long to) {
         return unreadable.subSet(from, true, to, true).stream()
                 .filter(this::isFaulty)
                 .map(slot -> new Slots(slot, slot))
@@ -120,7 +121,7 @@ final class Records {
     }
 
     /** Returns whether the vote in the slot can no longer be read. */
-    boolean isFaulty(long slot) {
+    public boolean isFaulty(long slot) {
         return !unreadable.isEmpty() && unreadable.contains(slot) && fresh.get(slot) == null;
     }
 
@@ -128,7 +129,7 @@ final class Records {
      * Returns the ballot of the record in the slot, or of the floor. Returns {@link Ballot#ZERO} if there is no
      * readable record.
      */
-    long ballotAt(long slot) {
+    public long ballotAt(long slot) {
         return isFaulty(slot) ? Ballot.ZERO : votedAt(slot);
     }
 
@@ -136,7 +137,7 @@ final class Records {
      * Returns the ballot of the record in the slot, even if the record can no longer be read. Returns {@link
      * Ballot#ZERO} if there is no record.
      */
-    long votedAt(long slot) {
+    public long votedAt(long slot) {
         if (slot == floor.index()) {
             return floor.epoch();
         }
@@ -151,16 +152,16 @@ final class Records {
      * Returns up to which slot (exclusive) the records from a slot on need no disk; see {@link LogView#load}. Only this
      * class can read around unreadable records, so it waits for the disk while there are any.
      */
-    long load(long from, long bytesMax) {
+    public long load(long from, long bytesMax) {
         return unreadable.isEmpty() ? stored.load(Math.max(from, floor.index() + 1), bytesMax) : Long.MAX_VALUE;
     }
 
     /** Returns whether all records from a slot on can be read without the disk. If not, ask again in each poll. */
-    boolean loadAll(long from) {
+    public boolean loadAll(long from) {
         return load(from, Long.MAX_VALUE) == Long.MAX_VALUE;
     }
 
-    Optional<Entry> at(long slot) {
+    public Optional<Entry> at(long slot) {
         return entries(slot, slot, 1).stream().findFirst();
     }
 
@@ -168,7 +169,7 @@ final class Records {
      * Returns the records in a range of slots (both ends included), as many as fit into {@code bytesMax}, and at least
      * one if there is any. Skips slots without a readable record.
      */
-    List<Entry> entries(long from, long to, long bytesMax) {
+    public List<Entry> entries(long from, long to, long bytesMax) {
         long first = Math.max(from, floor.index() + 1);
         if (to < first) {
             return List.of();
@@ -234,7 +235,7 @@ final class Records {
     }
 
     /** Stores a record in its slot. It replaces a record of a lower ballot. */
-    void put(Entry entry) {
+    public void put(Entry entry) {
         boolean isFaulty = isFaulty(entry.index());
         long voted = votedAt(entry.index());
         if (entry.index() <= floor.index() || (isFaulty ? entry.epoch() < voted : entry.epoch() <= voted)) {
@@ -251,7 +252,7 @@ final class Records {
      * Removes all records up to the slot. A durable snapshot must cover them. Keeps the records above it, because they
      * are votes.
      */
-    void compactTo(LogPosition position) {
+    public void compactTo(LogPosition position) {
         InvariantViolation.check(
                 position.index() >= floor.index(), () -> "cannot compact to " + position + " a log from " + floor);
         floor = position;
@@ -262,12 +263,12 @@ final class Records {
         last = Math.max(last, position.index());
     }
 
-    boolean isChanged() {
+    public boolean isChanged() {
         return !fresh.isEmpty();
     }
 
     /** Returns the changes since the last call. The {@link LogView} contains them from now on. */
-    Log.Batch drain(Optional<Bytes> hardState) {
+    public Log.Batch drain(Optional<Bytes> hardState) {
         if (hardState.isEmpty() && fresh.isEmpty() && compactTo.isEmpty()) {
             return Log.Batch.EMPTY;
         }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.log;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the values
  */
-final class SlotMap<V> {
+public final class SlotMap<V> {
     private static final int CAPACITY_MIN = 4;
 
     /** An empty map gives larger arrays back, because a node may have thousands of engines. */
@@ -28,25 +28,25 @@ final class SlotMap<V> {
 
     private int tail;
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return head == tail;
     }
 
-    @Nullable
+    public @Nullable
     V get(long slot) {
         int found = find(slot);
         return found < 0 ? null : valueAt(found);
     }
 
     /** Returns the lowest slot above this one that has a value, or 0 if there is none. */
-    long slotAfter(long slot) {
+    public long slotAfter(long slot) {
         int found = find(slot);
         int next = found < 0 ? -found - 1 : found + 1;
         return next == tail ? 0 : slots[next];
     }
 
     /** Returns an immutable copy of the values, in the order of their slots. */
-    List<V> values() {
+    public List<V> values() {
         if (tail - head == 1) {
             return List.of(valueAt(head));
         }
@@ -57,7 +57,7 @@ final class SlotMap<V> {
         return List.copyOf(copy);
     }
 
-    void put(long slot, V value) {
+    public void put(long slot, V value) {
         if (tail == slots.length) {
             resize(Math.max(CAPACITY_MIN, 2 * (tail - head)));
         }
@@ -72,7 +72,7 @@ final class SlotMap<V> {
     }
 
     /** Removes and returns the value of a slot, which must have one. */
-    V remove(long slot) {
+    public V remove(long slot) {
         int found = find(slot);
         V removed = valueAt(found);
         move(head, head + 1, found - head);
@@ -90,7 +90,7 @@ final class SlotMap<V> {
         }
     }
 
-    void clear() {
+    public void clear() {
         Arrays.fill(values, head, tail, null);
         head = 0;
         tail = 0;

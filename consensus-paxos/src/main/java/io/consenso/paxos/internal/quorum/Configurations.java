@@ -1,9 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.quorum;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.paxos.PaxosOptions;
+import io.consenso.paxos.internal.wire.Ballot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +22,7 @@ import java.util.function.Predicate;
  * <p>New voters that are chosen in a slot decide in the slots that are more than alpha after it (Paxos Made Simple, 3).
  * Nobody proposes more than alpha slots beyond the chosen ones, so every proposer of a slot knows who decides there.
  */
-final class Configurations {
+public final class Configurations {
     private final PeerId self;
     private final Predicate<Membership> isMember;
     private final PaxosOptions options;
@@ -45,14 +47,14 @@ final class Configurations {
     /**
      * @param isMember returns whether a membership contains this replica, and not only its name
      */
-    Configurations(PeerId self, Predicate<Membership> isMember, PaxosOptions options, Membership membership) {
+    public Configurations(PeerId self, Predicate<Membership> isMember, PaxosOptions options, Membership membership) {
         this.self = self;
         this.isMember = isMember;
         this.options = options;
         use(membership);
     }
 
-    Membership membership() {
+    public Membership membership() {
         return membership;
     }
 
@@ -60,7 +62,7 @@ final class Configurations {
      * Changes the members. Removed ones still receive messages for some time, because they must learn that they are
      * removed.
      */
-    void change(Membership changed, long removedUntilNanos) {
+    public void change(Membership changed, long removedUntilNanos) {
         Set<PeerId> gone = new TreeSet<>(membership.members().keySet());
         gone.removeAll(changed.members().keySet());
         if (!gone.isEmpty()) {
@@ -107,12 +109,12 @@ final class Configurations {
     }
 
     /** Returns the quorums that decide in a slot above the chosen ones. */
-    Quorums at(long slot) {
+    public Quorums at(long slot) {
         return slot < firstOfLatest ? old : latest;
     }
 
     /** Returns the quorums that decide in the slots in which a leader may propose, if it knows the log up to a slot. */
-    WindowQuorums after(long chosen) {
+    public WindowQuorums after(long chosen) {
         return chosen + 1 < firstOfLatest ? transition : stable;
     }
 
@@ -120,22 +122,22 @@ final class Configurations {
      * Returns whether this replica may try to lead. An old voter may do so until the change is complete, because the
      * new voters may not know yet that they decide. A witness could not send the commands to the others.
      */
-    boolean mayCampaign() {
+    public boolean mayCampaign() {
         return mayCampaign;
     }
 
     /** Returns whether the chosen members name the storage of this replica. */
-    boolean isIn() {
+    public boolean isIn() {
         return isIn;
     }
 
     /** Returns the last slot in which the old voters decide, or 0 if no new voters have been chosen. */
-    long lastOfOldVoters() {
+    public long lastOfOldVoters() {
         return Math.max(0, firstOfLatest - 1);
     }
 
     /** Returns all other members, and those that were removed a short time ago. */
-    List<PeerId> others(long nowNanos) {
+    public List<PeerId> others(long nowNanos) {
         if (!removed.isEmpty() && nowNanos >= removedUntil) {
             removed = Set.of();
             listOthers();
@@ -144,18 +146,18 @@ final class Configurations {
     }
 
     /** Returns whether the peer votes but stores no commands, or did so before it was removed. */
-    boolean isWitness(PeerId peer) {
+    public boolean isWitness(PeerId peer) {
         return hasWitnesses
                 && (membership.contains(peer) ? membership.isWitness(peer) : removedWitnesses.contains(peer));
     }
 
     /** Returns false if {@link #isWitness} is false for every peer. */
-    boolean hasWitnesses() {
+    public boolean hasWitnesses() {
         return hasWitnesses;
     }
 
     /** Returns the number of this replica, or 0 if it has never been a member. */
-    int ownNumber() {
+    public int ownNumber() {
         return ownNumber;
     }
 
@@ -163,7 +165,7 @@ final class Configurations {
      * Returns whether the peer may own the ballot. If this replica does not know the owner's number yet, it trusts the
      * peer: numbers are unique, and only the owner sends requests under its ballot.
      */
-    boolean isOwner(PeerId peer, long ballot) {
+    public boolean isOwner(PeerId peer, long ballot) {
         int number = Ballot.member(ballot);
         return number > 0 && owners.getOrDefault(number, peer).equals(peer);
     }

@@ -1,9 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.quorum;
 
 import io.consenso.PeerId;
-import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.internal.wire.Message;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the first requested one on. An acceptor that answers twice may split its answers at different slots. Counting the
  * parts instead of checking the slots could then miss a vote.
  */
-final class Promises {
+public final class Promises {
     private final long ballot;
     private final long first;
     private final Map<PeerId, Pieces> pieces = new HashMap<>();
@@ -45,17 +46,17 @@ final class Promises {
         long chosen;
     }
 
-    Promises(long ballot, long first) {
+    public Promises(long ballot, long first) {
         this.ballot = ballot;
         this.first = first;
     }
 
-    long ballot() {
+    public long ballot() {
         return ballot;
     }
 
     /** Returns the first slot that the promises cover. */
-    long first() {
+    public long first() {
         return first;
     }
 
@@ -63,7 +64,7 @@ final class Promises {
      * Returns the slot from which the acceptor must still report. A repeated request begins there, because the parts
      * of a whole promise may never fit a queue together.
      */
-    long missingFrom(PeerId acceptor) {
+    public long missingFrom(PeerId acceptor) {
         if (complete.contains(acceptor)) {
             return Long.MAX_VALUE;
         }
@@ -72,12 +73,12 @@ final class Promises {
     }
 
     /** Returns the acceptors whose promises are complete. */
-    Set<PeerId> from() {
+    public Set<PeerId> from() {
         return complete;
     }
 
     /** Returns whether the complete promises are an election quorum. */
-    boolean satisfy(Quorums quorums) {
+    public boolean satisfy(Quorums quorums) {
         if (!quorums.equals(satisfied) && quorums.isQ1(complete)) {
             satisfied = quorums;
         }
@@ -88,19 +89,19 @@ final class Promises {
      * Returns the highest slot that an acceptor knows to be chosen. The proposer must learn the values up to this slot
      * and not propose there.
      */
-    long chosen() {
+    public long chosen() {
         return chosen;
     }
 
     /** Returns the known value with the highest ballot for each slot, from all complete promises. */
-    NavigableMap<Long, Entry> evidence() {
+    public NavigableMap<Long, Entry> evidence() {
         return evidence;
     }
 
     /**
      * Returns the highest slot with a vote, from all complete promises. This includes votes that can no longer be read.
      */
-    long last() {
+    public long last() {
         return last;
     }
 
@@ -109,7 +110,7 @@ final class Promises {
      * read its vote may have voted for any value (Alagappan et al.: Protocol-Aware Recovery, 2018). The same is true for
      * a witness, unless another acceptor has reported the value for the same or a higher ballot.
      */
-    Set<PeerId> soundAt(long slot) {
+    public Set<PeerId> soundAt(long slot) {
         Set<PeerId> sound = new HashSet<>(complete);
         sound.removeIf(peer -> faulty.getOrDefault(peer, Set.of()).contains(slot) || lacksValue(peer, slot));
         return sound;
@@ -122,7 +123,7 @@ final class Promises {
     }
 
     /** Returns the slots above {@code from} in which witnesses have voted for commands. */
-    Set<Long> omittedAfter(long from) {
+    public Set<Long> omittedAfter(long from) {
         Set<Long> slots = new HashSet<>();
         omitted.values().forEach(votes -> slots.addAll(votes.keySet()));
         slots.removeIf(slot -> slot <= from);
@@ -130,7 +131,7 @@ final class Promises {
     }
 
     /** Adds one part of a promise. Returns whether the promise is now complete. */
-    boolean add(PeerId from, Message.Promise promise) {
+    public boolean add(PeerId from, Message.Promise promise) {
         if (promise.ballot() != ballot || complete.contains(from)) {
             return false;
         }
@@ -154,7 +155,7 @@ final class Promises {
     }
 
     /** Adds a complete promise. */
-    void complete(PeerId from, long chosenThere, Collection<Entry> records, Set<Long> faultySlots) {
+    public void complete(PeerId from, long chosenThere, Collection<Entry> records, Set<Long> faultySlots) {
         complete.add(from);
         chosen = Math.max(chosen, chosenThere);
         faulty.put(from, faultySlots);
@@ -172,7 +173,7 @@ final class Promises {
     }
 
     /** Handles the loss of an acceptor's storage. Its promise no longer holds, but what it has reported is still true. */
-    void forgotten(PeerId acceptor) {
+    public void forgotten(PeerId acceptor) {
         pieces.remove(acceptor);
         complete.remove(acceptor);
         satisfied = null;

@@ -1,9 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.quorum;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.paxos.PaxosOptions;
 import io.consenso.paxos.PaxosOptions.QuorumSizes;
 import java.util.Arrays;
 import java.util.Collection;
@@ -14,7 +15,7 @@ import java.util.function.ToLongFunction;
  * The quorums that decide in a slot. Every set of voters that can elect a leader (Q1) shares a voter with every set
  * that can choose a value (Q2). Paxos needs no other property (Howard, Malkhi, Spiegelman: Flexible Paxos, 2016).
  */
-final class Quorums {
+public final class Quorums {
     private final Set<PeerId> voters;
     private final int election;
     private final int write;
@@ -31,7 +32,7 @@ final class Quorums {
     }
 
     /** Throws {@link IllegalArgumentException} if the sizes in the options do not fit the members. */
-    static Quorums of(Membership membership, PaxosOptions options) {
+    public static Quorums of(Membership membership, PaxosOptions options) {
         Quorums quorums = of(membership.voters(), options);
         if (!fit(membership, options)) {
             throw new IllegalArgumentException(
@@ -42,7 +43,7 @@ final class Quorums {
     }
 
     /** Throws {@link IllegalArgumentException} if the sizes in the options do not fit the number of voters. */
-    static Quorums of(Set<PeerId> voters, PaxosOptions options) {
+    public static Quorums of(Set<PeerId> voters, PaxosOptions options) {
         return new Quorums(voters, options.quorums().orElse(usual(voters.size())));
     }
 
@@ -54,7 +55,7 @@ final class Quorums {
      * Returns whether the sizes in the options fit the members. Every write quorum must contain a voter that stores the
      * commands.
      */
-    static boolean fit(Membership membership, PaxosOptions options) {
+    public static boolean fit(Membership membership, PaxosOptions options) {
         int voters = membership.voters().size();
         QuorumSizes sizes = options.quorums().orElse(usual(voters));
         return fit(voters, sizes) && membership.witnesses().size() < sizes.write();
@@ -72,37 +73,37 @@ final class Quorums {
         return voters.contains(peer);
     }
 
-    Set<PeerId> voters() {
+    public Set<PeerId> voters() {
         return voters;
     }
 
     /** Returns how many voters can elect a leader. */
-    int election() {
+    public int election() {
         return election;
     }
 
     /** Returns how many voters must accept a value before it is chosen. */
-    int write() {
+    public int write() {
         return write;
     }
 
     /** Returns whether these voters can elect a leader. */
-    boolean isQ1(Collection<PeerId> peers) {
+    public boolean isQ1(Collection<PeerId> peers) {
         return count(peers) >= election;
     }
 
     /** Returns whether a value is chosen when these voters have accepted it. */
-    boolean isQ2(Collection<PeerId> peers) {
+    public boolean isQ2(Collection<PeerId> peers) {
         return count(peers) >= write;
     }
 
     /** Returns whether no value can be chosen without one of these voters. */
-    boolean meetsEveryQ2(Collection<PeerId> peers) {
+    public boolean meetsEveryQ2(Collection<PeerId> peers) {
         return count(peers) > voters.size() - write;
     }
 
     /** Returns the highest value that enough voters have reached to prevent any election without them. */
-    long reachedAgainstElections(ToLongFunction<PeerId> value) {
+    public long reachedAgainstElections(ToLongFunction<PeerId> value) {
         return ascending(value)[election - 1];
     }
 
@@ -134,7 +135,7 @@ final class Quorums {
     }
 
     /** Returns the quorum sizes as text. All members of a group must have the same sizes. */
-    String sizes() {
+    public String sizes() {
         return "quorums of " + election + " for elections and " + write + " for writes";
     }
 

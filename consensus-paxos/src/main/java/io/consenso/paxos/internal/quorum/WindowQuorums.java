@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.quorum;
 
 import io.consenso.PeerId;
 import java.util.Collection;
@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  * The quorums of all slots in which a leader may propose next. While the voters change, the old and the new ones must
  * agree to an election, and a read needs answers from both.
  */
-final class WindowQuorums {
+public final class WindowQuorums {
     private final List<Quorums> all;
     private final boolean isVoter;
     private final List<PeerId> otherVoters;
@@ -30,17 +30,17 @@ final class WindowQuorums {
     }
 
     /** Returns whether this replica is a voter in any of the slots. */
-    boolean isVoter() {
+    public boolean isVoter() {
         return isVoter;
     }
 
     /** Returns the voters of any of the slots, except this replica. */
-    List<PeerId> otherVoters() {
+    public List<PeerId> otherVoters() {
         return otherVoters;
     }
 
     /** Returns whether these voters can elect a leader. */
-    boolean isQ1(Collection<PeerId> peers) {
+    public boolean isQ1(Collection<PeerId> peers) {
         for (Quorums quorums : all) {
             if (!quorums.isQ1(peers)) {
                 return false;
@@ -50,7 +50,7 @@ final class WindowQuorums {
     }
 
     /** Does the same as {@link #isQ1} for the complete promises, without counting them again in every poll. */
-    boolean areSatisfiedBy(Promises promises) {
+    public boolean areSatisfiedBy(Promises promises) {
         for (int i = 0; i < all.size(); i++) {
             if (!promises.satisfy(all.get(i))) {
                 return false;
@@ -60,12 +60,12 @@ final class WindowQuorums {
     }
 
     /** Returns whether no value can be chosen without one of these voters. */
-    boolean meetsEveryQ2(Collection<PeerId> peers) {
+    public boolean meetsEveryQ2(Collection<PeerId> peers) {
         return all.stream().allMatch(quorums -> quorums.meetsEveryQ2(peers));
     }
 
     /** Returns the highest value that enough voters have reached to prevent any election without them. */
-    long reachedAgainstElections(ToLongFunction<PeerId> value) {
+    public long reachedAgainstElections(ToLongFunction<PeerId> value) {
         long lowest = Long.MAX_VALUE;
         for (Quorums quorums : all) {
             lowest = Math.min(lowest, quorums.reachedAgainstElections(value));
@@ -76,7 +76,7 @@ final class WindowQuorums {
     /**
      * Returns the highest value that a write quorum has reached. No leader can be elected without one of these voters.
      */
-    long reachedForWrites(ToLongFunction<PeerId> value) {
+    public long reachedForWrites(ToLongFunction<PeerId> value) {
         long lowest = Long.MAX_VALUE;
         for (Quorums quorums : all) {
             lowest = Math.min(lowest, quorums.reachedForWrites(value));

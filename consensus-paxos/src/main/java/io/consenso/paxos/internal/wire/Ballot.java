@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 /**
  * A ballot number. It contains a round, the number of the member that owns the ballot, and the incarnation of that
@@ -17,9 +17,9 @@ package io.consenso.paxos;
  * and the lowest 6 bits of the round, so each of them uses only every 64th round. They need no incarnation: only a
  * founder can replace its storage and keep its number.
  */
-final class Ballot {
+public final class Ballot {
     /** Lower than every ballot. */
-    static final long ZERO = 0;
+    public static final long ZERO = 0;
 
     private static final int INCARNATION_BITS = 14;
     private static final int MEMBER_BITS = 10;
@@ -27,17 +27,17 @@ final class Ballot {
     private static final long ROUND_MAX = (1L << (63 - INCARNATION_BITS - MEMBER_BITS)) - 1;
 
     /** The number of possible incarnations. */
-    static final int INCARNATIONS = 1 << INCARNATION_BITS;
+    public static final int INCARNATIONS = 1 << INCARNATION_BITS;
 
     /** The highest number that fits into the member bits. Builds before version 3 of the library know no other. */
-    static final int EARLY_MEMBERS_MAX = (1 << MEMBER_BITS) - 1;
+    public static final int EARLY_MEMBERS_MAX = (1 << MEMBER_BITS) - 1;
 
-    static final int MEMBERS_MAX = EARLY_MEMBERS_MAX + ROUND_CLASSES * INCARNATIONS;
+    public static final int MEMBERS_MAX = EARLY_MEMBERS_MAX + ROUND_CLASSES * INCARNATIONS;
 
     private Ballot() {}
 
     /** Returns the first ballot of the member in this round or a later one. */
-    static long of(long round, int member, int incarnation) {
+    public static long of(long round, int member, int incarnation) {
         int late = member - EARLY_MEMBERS_MAX - 1;
         long own = late < 0 ? round : round + Math.floorMod(late / INCARNATIONS - round, ROUND_CLASSES);
         if (round < 1
@@ -53,12 +53,12 @@ final class Ballot {
         return (own << (MEMBER_BITS + INCARNATION_BITS)) | owner;
     }
 
-    static long round(long ballot) {
+    public static long round(long ballot) {
         return ballot >>> (MEMBER_BITS + INCARNATION_BITS);
     }
 
     /** Returns the number of the member that owns the ballot, or 0 for {@link #ZERO}. */
-    static int member(long ballot) {
+    public static int member(long ballot) {
         int early = (int) (ballot >>> INCARNATION_BITS) & EARLY_MEMBERS_MAX;
         if (early > 0 || round(ballot) == 0) {
             return early;
@@ -68,7 +68,7 @@ final class Ballot {
                 + (int) ((round(ballot) % ROUND_CLASSES) * INCARNATIONS + (ballot & (INCARNATIONS - 1)));
     }
 
-    static String toString(long ballot) {
+    public static String toString(long ballot) {
         return round(ballot) + "." + member(ballot);
     }
 }

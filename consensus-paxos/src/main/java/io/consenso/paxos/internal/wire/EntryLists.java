@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
@@ -16,14 +16,14 @@ import java.util.function.IntToLongFunction;
  * Encodes and decodes lists of entries without their payloads. The slots ascend and may have gaps. A slot that directly
  * follows the one before, and a ballot equal to the one before, take one byte each.
  */
-final class EntryLists {
+public final class EntryLists {
     private EntryLists() {}
 
     /**
      * Splits entries into messages of at most {@code bytesMax}. A larger entry gets a message of its own. Returns one
      * empty message if there are no entries.
      */
-    static List<List<Entry>> split(Collection<Entry> entries, long bytesMax) {
+    public static List<List<Entry>> split(Collection<Entry> entries, long bytesMax) {
         List<List<Entry>> messages = new ArrayList<>(1);
         List<Entry> message = new ArrayList<>(entries.size());
         long bytes = 0;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import static io.consenso.engine.parts.internal.FieldWriter.idAndNumbers;
 import static io.consenso.engine.parts.internal.FieldWriter.listSize;
@@ -12,7 +12,7 @@ import io.consenso.Bytes;
 import io.consenso.engine.parts.EntryReader;
 import io.consenso.engine.parts.internal.FieldReader;
 import io.consenso.engine.parts.internal.FieldWriter;
-import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.paxos.proto.Header;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;

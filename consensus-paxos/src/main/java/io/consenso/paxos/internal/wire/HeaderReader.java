@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import io.consenso.Bytes;
 import io.consenso.SnapshotMeta;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import io.consenso.SnapshotMeta;
 import io.consenso.spi.Entry;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * for a slot; its epoch is the ballot of the vote. The component {@code chosen} tells how much of the log the sender
  * knows: every slot up to it is chosen, and the sender has its value or a snapshot of it.
  */
-sealed interface Message {
+public sealed interface Message {
     /** Returns whether the receiver counts the senders of such messages. */
     default boolean countsInQuorum() {
         return this instanceof PollReply
@@ -67,12 +67,12 @@ sealed interface Message {
      */
     record Prepare(long ballot, long from, Optional<Long> predecessor) implements Balloted {
         /** Creates the request of a proposer that was not asked to take over. */
-        Prepare(long ballot, long from) {
+        public Prepare(long ballot, long from) {
             this(ballot, from, Optional.empty());
         }
 
         /** Returns whether a leader has handed over whose ballot is not below the promised one. */
-        boolean isHandedOver(long promised) {
+        public boolean isHandedOver(long promised) {
             return predecessor.isPresent() && predecessor.get() >= promised;
         }
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
@@ -13,7 +13,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.util.List;
 
 /** Encodes a message as a {@link HeaderedFrame}. The payloads of the entries follow the header. */
-final class PaxosCodec implements EngineFactory.Codec<Message> {
+public final class PaxosCodec implements EngineFactory.Codec<Message> {
     @Override
     public Frame encode(Message message) {
         Frame frequent = FrequentFrames.encode(message);
@@ -24,7 +24,7 @@ final class PaxosCodec implements EngineFactory.Codec<Message> {
         return HeaderedFrame.encode(HeaderWriter.header(message).toByteArray(), entries(message));
     }
 
-    static List<Entry> entries(Message message) {
+    public static List<Entry> entries(Message message) {
         if (message instanceof Message.Accept accept) {
             return accept.entries();
         } else if (message instanceof Message.Promise promise) {

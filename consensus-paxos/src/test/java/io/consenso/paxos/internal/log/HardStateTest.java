@@ -1,12 +1,13 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.consenso.Bytes;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.paxos.internal.wire.Ballot;
 import io.consenso.paxos.proto.StoredPromise;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,13 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.paxos.PaxosOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,11 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.paxos;
+package io.consenso.paxos.internal.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
-import io.consenso.paxos.Message.Slots;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
