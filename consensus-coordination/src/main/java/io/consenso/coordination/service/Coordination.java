@@ -5,6 +5,7 @@ package io.consenso.coordination.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.consenso.client.Client;
+import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.proto.QueueKind;
 import io.consenso.runtime.Replica;
 import io.consenso.spi.Host;

@@ -4,6 +4,10 @@ package io.consenso.coordination.service;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.coordination.service.internal.state.MachineObserver;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.coordination.service.internal.state.RequestId;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;

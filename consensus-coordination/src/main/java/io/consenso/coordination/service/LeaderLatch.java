@@ -3,6 +3,8 @@
 package io.consenso.coordination.service;
 
 import io.consenso.coordination.ApplicationCalls;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.service.internal.state.MachineObserver;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.coordination.service.internal.state.RequestId;
 import java.util.Optional;
 
 /**

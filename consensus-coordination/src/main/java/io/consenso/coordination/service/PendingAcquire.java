@@ -3,6 +3,8 @@
 package io.consenso.coordination.service;
 
 import io.consenso.coordination.ApplicationCalls;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.RequestId;
 import io.consenso.coordination.service.proto.Enter;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;

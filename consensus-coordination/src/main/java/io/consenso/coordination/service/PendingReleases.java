@@ -3,6 +3,9 @@
 package io.consenso.coordination.service;
 
 import io.consenso.ConsensusException;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.coordination.service.internal.state.RequestId;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationReply;
 import io.consenso.coordination.service.proto.Leave;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.service;
 
+import io.consenso.coordination.service.internal.state.QueueKey;
 import io.consenso.coordination.service.proto.QueueKind;
 
 /**

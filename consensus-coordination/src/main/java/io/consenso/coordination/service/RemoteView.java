@@ -4,6 +4,13 @@ package io.consenso.coordination.service;
 
 import com.google.protobuf.CodedOutputStream;
 import io.consenso.Bytes;
+import io.consenso.coordination.service.internal.state.CountersAndMaps;
+import io.consenso.coordination.service.internal.state.Limits;
+import io.consenso.coordination.service.internal.state.MachineObserver;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.coordination.service.internal.state.RecentEvents;
+import io.consenso.coordination.service.internal.state.RequestId;
 import io.consenso.coordination.service.proto.EntryChange;
 import io.consenso.coordination.service.proto.Event;
 import io.consenso.coordination.service.proto.Events;

@@ -4,6 +4,8 @@ package io.consenso.coordination.service;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.coordination.service.internal.state.CountersAndMaps;
+import io.consenso.coordination.service.internal.state.Limits;
 import io.consenso.coordination.service.proto.ChangeEntry;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;

@@ -3,6 +3,8 @@
 package io.consenso.coordination.service;
 
 import io.consenso.Command;
+import io.consenso.coordination.service.internal.state.CountersAndMaps;
+import io.consenso.coordination.service.internal.state.RecentCommands;
 import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;

@@ -5,6 +5,7 @@ package io.consenso.coordination.service;
 import static com.google.protobuf.CodedOutputStream.computeStringSizeNoTag;
 
 import io.consenso.coordination.ApplicationCalls;
+import io.consenso.coordination.service.internal.state.QueueKey;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@
 package io.consenso.coordination.service;
 
 import io.consenso.Bytes;
+import io.consenso.coordination.service.internal.state.CountersAndMaps;
 import io.consenso.coordination.service.proto.ChangeCounter;
 import io.consenso.coordination.service.proto.ChangeEntry;
 import io.consenso.coordination.service.proto.CoordinationCommand;

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.coordination.service.internal.state.Limits;
+import io.consenso.coordination.service.internal.state.MachineObserver;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
+import io.consenso.coordination.service.internal.state.RequestId;
 import io.consenso.coordination.service.proto.ChangeCounter;
 import io.consenso.coordination.service.proto.ChangeEntry;
 import io.consenso.coordination.service.proto.CoordinationCommand;

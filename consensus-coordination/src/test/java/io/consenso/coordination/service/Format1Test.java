@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.coordination.service.internal.state.QueueKey;
+import io.consenso.coordination.service.internal.state.QueuedRequest;
 import io.consenso.coordination.service.proto.Changes;
 import io.consenso.coordination.service.proto.ChangesQuery;
 import io.consenso.coordination.service.proto.CoordinationCommand;

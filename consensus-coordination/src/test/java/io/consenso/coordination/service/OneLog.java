@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.coordination.service.internal.state.Limits;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.spi.Host;
 import io.consenso.testkit.simulation.ForwardingHost;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -22,30 +22,30 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** All counters and maps. Map entries are immutable, so a snapshot only copies references. */
-final class CountersAndMaps {
+public final class CountersAndMaps {
     private final LongSupplier sequence;
     private final Limits limits;
     private final MachineObserver observer;
     final Map<String, Long> counters = new TreeMap<>();
     final Map<String, NavigableMap<String, EntryState>> maps = new TreeMap<>();
 
-    CountersAndMaps(LongSupplier sequence, Limits limits, MachineObserver observer) {
+    public CountersAndMaps(LongSupplier sequence, Limits limits, MachineObserver observer) {
         this.sequence = sequence;
         this.limits = limits;
         this.observer = observer;
     }
 
-    int names() {
+    public int names() {
         return counters.size() + maps.size();
     }
 
-    CounterReply counter(String name) {
+    public CounterReply counter(String name) {
         return CounterReply.newBuilder()
                 .setValue(counters.getOrDefault(name, 0L))
                 .build();
     }
 
-    CounterReply change(ChangeCounter change, int namesLeft) throws RefusedException {
+    public CounterReply change(ChangeCounter change, int namesLeft) throws RefusedException {
         long value = counters.getOrDefault(change.getName(), 0L);
         if (change.hasExpected() && value != change.getExpected()) {
             return CounterReply.newBuilder().setValue(value).build();
@@ -60,13 +60,13 @@ final class CountersAndMaps {
         return CounterReply.newBuilder().setValue(next).setChanged(true).build();
     }
 
-    EntryReply entry(String map, String key) {
+    public EntryReply entry(String map, String key) {
         EntryReply.Builder reply = EntryReply.newBuilder();
         find(map, key).ifPresent(reply::setEntry);
         return reply.build();
     }
 
-    KeysReply keys(KeysQuery query) {
+    public KeysReply keys(KeysQuery query) {
         boolean isContinued = query.hasAfter() && query.getAfter().compareTo(query.getPrefix()) >= 0;
         KeysReply.Builder reply = KeysReply.newBuilder();
         keysFrom(query, isContinued ? query.getAfter() : query.getPrefix(), !isContinued)
@@ -75,7 +75,7 @@ final class CountersAndMaps {
         return reply.build();
     }
 
-    int count(KeysQuery query) {
+    public int count(KeysQuery query) {
         return query.getPrefix().isEmpty()
                 ? entries(query.getMap()).size()
                 : (int) keysFrom(query, query.getPrefix(), true).count();
@@ -90,7 +90,7 @@ final class CountersAndMaps {
         return maps.getOrDefault(map, Collections.emptyNavigableMap());
     }
 
-    EntryReply change(ChangeEntry change, long index, int namesLeft) throws RefusedException {
+    public EntryReply change(ChangeEntry change, long index, int namesLeft) throws RefusedException {
         Optional<EntryState> before = find(change.getMap(), change.getKey());
         EntryReply.Builder reply = EntryReply.newBuilder();
         before.ifPresent(reply::setEntry);
@@ -160,12 +160,12 @@ final class CountersAndMaps {
         return Optional.ofNullable(entries(map).get(key));
     }
 
-    static Bytes bytes(ByteString value) {
+    public static Bytes bytes(ByteString value) {
         return Bytes.wrap(value.toByteArray());
     }
 
     /** Returns the value of an entry for a message, without a copy. */
-    static ByteString toByteString(Bytes bytes) {
+    public static ByteString toByteString(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.asByteBuffer());
     }
 }

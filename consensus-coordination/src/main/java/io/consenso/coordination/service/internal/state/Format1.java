@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.coordination.service.proto.CoordinationCommand;
@@ -28,16 +28,16 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Translates the commands and snapshots of a {@link CoordinationMachine} of storage format 1.
+ * Translates the commands and snapshots of a {@code CoordinationMachine} of storage format 1.
  *
  * <p>In that format, requests belong to the session of a replica. Each such session becomes a client with an even id,
- * which no {@link CoordinationClient} has. The state needs nothing else, so snapshots store these clients, and other
+ * which no {@code CoordinationClient} has. The state needs nothing else, so snapshots store these clients, and other
  * clients expire them, like any other.
  *
  * <p>Each renewal of a session's lease takes a number from the sequence of tokens and versions. Later commands name
  * these numbers, so the translation must take them too. The latest one is the client's {@link LeaseHolder#lastHeard}.
  */
-final class Format1 {
+public final class Format1 {
     private Format1() {}
 
     /**
@@ -46,7 +46,7 @@ final class Format1 {
      * and the same effect unless its session has a lease. Only sessions of format 1 have one, and they end with their
      * process.
      */
-    static boolean isNeeded(CoordinationCommand command, long session, WaitQueues queues) {
+    public static boolean isNeeded(CoordinationCommand command, long session, WaitQueues queues) {
         if (command.getClient() != 0 || session == 0) {
             return false;
         }
@@ -59,7 +59,7 @@ final class Format1 {
     }
 
     /** Renews the lease of the session, and returns a command that has the remaining effect of this one. */
-    static CoordinationCommand translate(
+    public static CoordinationCommand translate(
             CoordinationCommand command, long session, WaitQueues queues, LongSupplier sequence)
             throws InvalidProtocolBufferException {
         if (command.hasExpire()) {
@@ -106,7 +106,7 @@ final class Format1 {
     }
 
     /** Removes the waiting requests of a session that has ended, and returns whether there were any. Grants stay. */
-    static boolean removeWaiting(long session, WaitQueues queues) {
+    public static boolean removeWaiting(long session, WaitQueues queues) {
         LeaseHolder holder = queues.holders.get(client(session));
         if (holder == null) {
             return false;

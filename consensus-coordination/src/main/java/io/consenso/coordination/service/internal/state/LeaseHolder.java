@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * expires, the next requests receive their tokens in this order, which must be the same on a replica that has restored
  * a snapshot.
  */
-final class LeaseHolder {
+public final class LeaseHolder {
     private final long client;
     private final Map<QueueKey, Set<RequestId>> requests = new TreeMap<>();
     private long ttlMillis;
@@ -25,17 +25,17 @@ final class LeaseHolder {
         this.lastHeard = lastHeard;
     }
 
-    long client() {
+    public long client() {
         return client;
     }
 
     /** Returns the duration of the lease. */
-    long ttlMillis() {
+    public long ttlMillis() {
         return ttlMillis;
     }
 
     /** Returns the index of the log entry with the latest command of the client. See also {@link Format1}. */
-    long lastHeard() {
+    public long lastHeard() {
         return lastHeard;
     }
 

@@ -1,9 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 /**
- * The limits of a {@link CoordinationMachine}. They must be the same on all replicas, because they decide which
+ * The limits of a {@code CoordinationMachine}. They must be the same on all replicas, because they decide which
  * commands are refused.
  *
  * @param nameBytes the maximum length of a name or a key in UTF-8
@@ -12,9 +12,9 @@ package io.consenso.coordination.service;
  * @param entries the maximum number of entries in a map
  * @param valueBytes the maximum size of a value in a map
  */
-record Limits(int nameBytes, int names, int waiters, int entries, int valueBytes) {
+public record Limits(int nameBytes, int names, int waiters, int entries, int valueBytes) {
     /** The largest number of keys in the answer to one query. */
-    static final int KEYS_MAX = 1_000;
+    public static final int KEYS_MAX = 1_000;
 
-    static final Limits DEFAULTS = new Limits(256, 100_000, 10_000, 100_000, 1 << 16);
+    public static final Limits DEFAULTS = new Limits(256, 100_000, 10_000, 100_000, 1 << 16);
 }

@@ -1,15 +1,15 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.Bytes;
 import java.util.Optional;
 
 /**
- * Receives events while a {@link CoordinationMachine} applies commands, in the order of the log. Called on the thread
+ * Receives events while a {@code CoordinationMachine} applies commands, in the order of the log. Called on the thread
  * of the replica, so an implementation must return quickly.
  */
-interface MachineObserver {
+public interface MachineObserver {
     /**
      * A client that holds or waits for something has sent a command. Also called for each such client when the observer
      * is added.

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.proto.CounterState;
@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Map;
 
 /** The state at one moment. It is immutable, so it can be written while the machine applies further commands. */
-final class MachineSnapshot implements ReplicatedState.Snapshot {
+public final class MachineSnapshot implements ReplicatedState.Snapshot {
     private final List<LeaseHolderState> holders = new ArrayList<>();
     private final List<QueueState> queues = new ArrayList<>();
     private final List<CounterState> counters = new ArrayList<>();
     private final List<EntryState> entries = new ArrayList<>();
     private final StateEnd end;
 
-    MachineSnapshot(WaitQueues from, CountersAndMaps values, StateEnd end) {
+    public MachineSnapshot(WaitQueues from, CountersAndMaps values, StateEnd end) {
         this.end = end;
         from.holders.values().forEach(holder -> holders.add(toProto(holder)));
         from.queues.forEach((key, queue) -> queues.add(toProto(key, queue)));
@@ -70,7 +70,7 @@ final class MachineSnapshot implements ReplicatedState.Snapshot {
     }
 
     /** Reads a snapshot into empty queues and maps. Returns its last item. */
-    static StateEnd read(InputStream in, WaitQueues queues, CountersAndMaps values) throws IOException {
+    public static StateEnd read(InputStream in, WaitQueues queues, CountersAndMaps values) throws IOException {
         while (true) {
             StateItem item = StateItem.parseDelimitedFrom(in);
             if (item == null) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.coordination.service.proto.RequestState;
 
@@ -13,23 +13,23 @@ import io.consenso.coordination.service.proto.RequestState;
  * @param token 0 while the request waits; the fencing token, above 0, when it is granted; {@link #BROKEN} if its
  *     generation of a barrier broke
  */
-record QueuedRequest(RequestId id, String owner, int permits, long token) {
+public record QueuedRequest(RequestId id, String owner, int permits, long token) {
     static final long WAITING = 0;
-    static final long BROKEN = -1;
+    public static final long BROKEN = -1;
 
     QueuedRequest withToken(long newToken) {
         return new QueuedRequest(id, owner, permits, newToken);
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return token == WAITING;
     }
 
-    static QueuedRequest of(RequestState state) {
+    public static QueuedRequest of(RequestState state) {
         return new QueuedRequest(RequestId.of(state.getId()), state.getOwner(), state.getPermits(), state.getToken());
     }
 
-    RequestState toProto() {
+    public RequestState toProto() {
         return RequestState.newBuilder()
                 .setId(id.toProto())
                 .setOwner(owner)

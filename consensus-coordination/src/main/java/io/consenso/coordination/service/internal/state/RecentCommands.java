@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import com.google.protobuf.ByteString;
 import io.consenso.Command;
@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  * The last commands that a machine has applied, for remote clients of older builds, which keep a copy of the whole
  * state. Snapshots do not contain them.
  */
-final class RecentCommands {
-    static final long UNKNOWN_INDEX = 0;
+public final class RecentCommands {
+    public static final long UNKNOWN_INDEX = 0;
 
     private static final long NEVER = Long.MAX_VALUE;
     private static final int BYTES_MAX = 1 << 20;
@@ -34,18 +34,18 @@ final class RecentCommands {
      * Forgets all commands, because the state has changed in another way, at the log entry with this index. If the index
      * is unknown, every caller receives a snapshot until it has the state after the next command.
      */
-    void restartAfter(long index) {
+    public void restartAfter(long index) {
         commands.clear();
         bytes = 0;
         lastIndex = index;
         completeAfter = index == UNKNOWN_INDEX ? NEVER : index;
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return lastIndex;
     }
 
-    void add(Command command) {
+    public void add(Command command) {
         lastIndex = command.index();
         if (completeAfter == NEVER) {
             completeAfter = lastIndex;
@@ -62,7 +62,7 @@ final class RecentCommands {
         }
     }
 
-    Changes changes(ChangesQuery query, Supplier<ReplicatedState.Snapshot> state) {
+    public Changes changes(ChangesQuery query, Supplier<ReplicatedState.Snapshot> state) {
         Changes.Builder changes = Changes.newBuilder().setLastIndex(lastIndex);
         if (query.hasAfter() && query.getAfter() >= completeAfter) {
             return changes.addAllCommands(after(query.getAfter())).build();

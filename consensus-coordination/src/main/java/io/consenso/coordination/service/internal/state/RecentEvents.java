@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.Bytes;
 import io.consenso.coordination.service.proto.EntryChange;
@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The last events of a machine. Answers the queries of a {@link RemoteView} with those that concern its client. They are
+ * The last events of a machine. Answers the queries of a {@code RemoteView} with those that concern its client. They are
  * not part of the replicated state, so a replica that has restored a snapshot has none.
  */
-final class RecentEvents implements MachineObserver {
+public final class RecentEvents implements MachineObserver {
     private static final long NEVER = Long.MAX_VALUE;
     private static final int BYTES_MAX = 16 << 20;
     private static final int OVERHEAD_BYTES = 256;
@@ -38,12 +38,12 @@ final class RecentEvents implements MachineObserver {
     private Event lastRenewal = Event.getDefaultInstance();
 
     /** @param queues returns the current queues of the machine */
-    RecentEvents(Supplier<WaitQueues> queues) {
+    public RecentEvents(Supplier<WaitQueues> queues) {
         this.queues = queues;
     }
 
     /** Forgets all events, like {@link RecentCommands#restartAfter}. */
-    void restartAfter(long index) {
+    public void restartAfter(long index) {
         events.clear();
         bytes = 0;
         lastIndex = index;
@@ -51,7 +51,7 @@ final class RecentEvents implements MachineObserver {
     }
 
     /** Assigns the next events to this log entry. */
-    void begin(long index) {
+    public void begin(long index) {
         lastIndex = index;
         if (completeAfter == NEVER) {
             completeAfter = index;
@@ -135,7 +135,7 @@ final class RecentEvents implements MachineObserver {
         }
     }
 
-    Events answer(EventsQuery query) {
+    public Events answer(EventsQuery query) {
         Events.Builder answer = Events.newBuilder().setLastIndex(lastIndex);
         if (completeAfter == NEVER) {
             return answer.setIsIndexUnknown(true).build();

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.coordination.service.proto.RequestName;
 import java.util.Comparator;
@@ -8,10 +8,10 @@ import java.util.Comparator;
 /**
  * Identifies a request, so that it can be sent several times.
  *
- * @param client the random id of the {@link CoordinationClient}
+ * @param client the random id of the {@code CoordinationClient}
  * @param number the number of the request within the client
  */
-record RequestId(long client, long number) implements Comparable<RequestId> {
+public record RequestId(long client, long number) implements Comparable<RequestId> {
     private static final Comparator<RequestId> ORDER =
             Comparator.comparingLong(RequestId::client).thenComparingLong(RequestId::number);
 
@@ -20,11 +20,11 @@ record RequestId(long client, long number) implements Comparable<RequestId> {
         return ORDER.compare(this, other);
     }
 
-    static RequestId of(RequestName name) {
+    public static RequestId of(RequestName name) {
         return new RequestId(name.getClient(), name.getNumber());
     }
 
-    RequestName toProto() {
+    public RequestName toProto() {
         return RequestName.newBuilder().setClient(client).setNumber(number).build();
     }
 }

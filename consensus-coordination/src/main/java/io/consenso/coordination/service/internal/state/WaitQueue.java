@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
  * The requests for one lock, semaphore, leader latch or barrier. Some are granted, and the others wait in the order of
  * the log.
  */
-abstract sealed class WaitQueue permits PermitQueue, BarrierQueue {
+public abstract sealed class WaitQueue permits PermitQueue, BarrierQueue {
     private final int capacity;
     final LongSupplier tokens;
-    final Map<RequestId, QueuedRequest> granted = new LinkedHashMap<>();
-    final Map<RequestId, QueuedRequest> waiting = new LinkedHashMap<>();
+    public final Map<RequestId, QueuedRequest> granted = new LinkedHashMap<>();
+    public final Map<RequestId, QueuedRequest> waiting = new LinkedHashMap<>();
 
     /** Creates an empty queue. The supplier returns growing tokens. */
     WaitQueue(int capacity, LongSupplier tokens) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.coordination.service;
+package io.consenso.coordination.service.internal.state;
 
 import io.consenso.coordination.service.proto.Enter;
 import io.consenso.coordination.service.proto.QueueKind;
@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  * The queues of all locks, semaphores, leader latches and barriers in use, and the clients that use them. An empty
  * queue is removed. Tokens come from one sequence for all names, so they keep growing when a name is used again.
  */
-final class WaitQueues {
+public final class WaitQueues {
     private final LongSupplier sequence;
     private final Limits limits;
     private final MachineObserver observer;
-    final Map<QueueKey, WaitQueue> queues = new TreeMap<>();
+    public final Map<QueueKey, WaitQueue> queues = new TreeMap<>();
     final Map<Long, LeaseHolder> holders = new TreeMap<>();
 
-    WaitQueues(LongSupplier sequence, Limits limits, MachineObserver observer) {
+    public WaitQueues(LongSupplier sequence, Limits limits, MachineObserver observer) {
         this.sequence = sequence;
         this.limits = limits;
         this.observer = observer;
     }
 
     /** Renews the lease of the client that has sent the command with this index. */
-    void heard(long client, long index) {
+    public void heard(long client, long index) {
         LeaseHolder holder = holders.get(client);
         if (holder != null) {
             holder.heardAt(index);
@@ -45,7 +45,7 @@ final class WaitQueues {
      *
      * @param heardAt returns {@link LeaseHolder#lastHeard}; called only if the request starts a lease
      */
-    QueuedRequest enter(Enter enter, LongSupplier heardAt, int namesLeft) throws RefusedException {
+    public QueuedRequest enter(Enter enter, LongSupplier heardAt, int namesLeft) throws RefusedException {
         QueueKey key = new QueueKey(enter.getKind(), enter.getName());
         RequestId id = RequestId.of(enter.getRequest());
         WaitQueue queue = queues.get(key);
@@ -102,7 +102,7 @@ final class WaitQueues {
     }
 
     /** Removes a request that its client has released or given up, and returns its previous state. */
-    Optional<QueuedRequest> leave(QueueKey key, RequestId request) {
+    public Optional<QueuedRequest> leave(QueueKey key, RequestId request) {
         WaitQueue queue = queues.get(key);
         Optional<QueuedRequest> left = queue == null ? Optional.empty() : queue.find(request);
         if (queue != null && left.isPresent()) {
@@ -115,7 +115,7 @@ final class WaitQueues {
      * Removes all requests of the client, unless it has sent a newer command than this entry. All its requests leave a
      * queue before the queue grants the next ones, so that none of them is granted.
      */
-    void expire(long client, long lastHeard) {
+    public void expire(long client, long lastHeard) {
         LeaseHolder holder = holders.get(client);
         if (holder == null || holder.lastHeard() > lastHeard) {
             return;
@@ -175,12 +175,12 @@ final class WaitQueues {
         queues.put(key, queue);
     }
 
-    Optional<QueuedRequest> find(QueueKey key, RequestId request) {
+    public Optional<QueuedRequest> find(QueueKey key, RequestId request) {
         return Optional.ofNullable(queues.get(key)).flatMap(queue -> queue.find(request));
     }
 
     /** Returns the oldest granted request of the queue. */
-    Optional<QueuedRequest> first(QueueKey key) {
+    public Optional<QueuedRequest> first(QueueKey key) {
         return Optional.ofNullable(queues.get(key)).flatMap(WaitQueue::first);
     }
 
@@ -195,7 +195,7 @@ final class WaitQueues {
                 .toList();
     }
 
-    void forEachHolder(Consumer<LeaseHolder> action) {
+    public void forEachHolder(Consumer<LeaseHolder> action) {
         holders.values().forEach(action);
     }
 }
