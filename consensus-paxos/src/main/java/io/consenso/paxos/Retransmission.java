@@ -3,9 +3,9 @@
 package io.consenso.paxos;
 
 import io.consenso.PeerId;
-import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.paxos.OpenProposals.Proposed;
 import io.consenso.paxos.Peers.Peer;
+import io.consenso.paxos.internal.wire.Message.Slots;
 import io.consenso.spi.Entry;
 import java.util.ArrayList;
 import java.util.List;

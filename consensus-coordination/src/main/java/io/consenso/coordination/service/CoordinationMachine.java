@@ -3,7 +3,6 @@
 package io.consenso.coordination.service;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.EffectSource;

@@ -117,9 +117,7 @@ public final class SharedMap {
      * version was different.
      */
     public CompletableFuture<Optional<Long>> compareAndSet(String key, long version, Bytes value) {
-        return change(entryOf(key)
-                        .setValue(CountersAndMaps.toByteString(value))
-                        .setExpectedVersion(version))
+        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)).setExpectedVersion(version))
                 .thenApply(reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
     }
 

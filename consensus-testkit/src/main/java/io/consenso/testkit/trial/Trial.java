@@ -19,7 +19,6 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.faults.FaultOptions;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.history.Model;
-import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.trace.Trace;
 import io.consenso.testkit.trial.internal.run.ClusterPlan;
@@ -45,7 +44,6 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**

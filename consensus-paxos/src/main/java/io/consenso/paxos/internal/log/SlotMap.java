@@ -32,8 +32,7 @@ public final class SlotMap<V> {
         return head == tail;
     }
 
-    public @Nullable
-    V get(long slot) {
+    public @Nullable V get(long slot) {
         int found = find(slot);
         return found < 0 ? null : valueAt(found);
     }

@@ -60,7 +60,13 @@ public final class StateDisks {
     private boolean hasRestarted;
     private int failures;
 
-    public StateDisks(Simulation simulation, Application application, Verdict verdict, boolean mayFailWrites, Machines<?> machines, RandomGenerator random) {
+    public StateDisks(
+            Simulation simulation,
+            Application application,
+            Verdict verdict,
+            boolean mayFailWrites,
+            Machines<?> machines,
+            RandomGenerator random) {
         this.simulation = simulation;
         this.application = application;
         this.verdict = verdict;

@@ -78,7 +78,9 @@ public final class Client {
     }
 
     private String name() {
-        return cluster.name().equals(Environment.FIRST_GROUP) ? String.valueOf(number) : number + " of " + cluster.name();
+        return cluster.name().equals(Environment.FIRST_GROUP)
+                ? String.valueOf(number)
+                : number + " of " + cluster.name();
     }
 
     void start() {

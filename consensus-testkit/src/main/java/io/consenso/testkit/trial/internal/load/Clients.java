@@ -93,7 +93,8 @@ public final class Clients {
     }
 
     /** Sends a request of each client to every replica. */
-    @SuppressWarnings("FutureReturnValueIgnored") public // the history has the outcome
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public // the history has the outcome
     void askEverywhere() {
         clients.forEach(client -> cluster.peersWithData().forEach(client::ask));
     }

@@ -79,7 +79,13 @@ public final class Subscriber {
      */
     public record Contact(SimulatedNode node, Supplier<Optional<? extends GroupCalls>> calls) {}
 
-    public Subscriber(Simulation simulation, Application application, Verdict verdict, Feed feed, String name, Function<RandomGenerator, Contact> contacts) {
+    public Subscriber(
+            Simulation simulation,
+            Application application,
+            Verdict verdict,
+            Feed feed,
+            String name,
+            Function<RandomGenerator, Contact> contacts) {
         this.simulation = simulation;
         this.application = application;
         finding = verdict::found;

@@ -32,7 +32,8 @@ public final class AutopilotFaults implements ListOperator {
 
     private boolean isOver;
 
-    public AutopilotFaults(SimulatedCluster<?> cluster, WantedLists lists, Survival survival, Consumer<String> effects) {
+    public AutopilotFaults(
+            SimulatedCluster<?> cluster, WantedLists lists, Survival survival, Consumer<String> effects) {
         this.cluster = cluster;
         this.lists = lists;
         this.survival = survival;

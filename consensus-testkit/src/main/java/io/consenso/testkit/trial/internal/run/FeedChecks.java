@@ -30,11 +30,19 @@ final class FeedChecks {
         Subscriber.Feed feed =
                 new Subscriber.Feed(effects.events(), environment.options().feedBytesMax());
         for (int i = 0; i < LOCAL_SUBSCRIBERS; i++) {
-            subscribers.add(new Subscriber(nodes.simulation(), nodes.application(), nodes.verdict(), feed, "subscriber " + i + " of " + cluster.name(), this::member));
+            subscribers.add(new Subscriber(
+                    nodes.simulation(),
+                    nodes.application(),
+                    nodes.verdict(),
+                    feed,
+                    "subscriber " + i + " of " + cluster.name(),
+                    this::member));
         }
         nodes.remote()
                 .ifPresent(remote -> subscribers.add(new Subscriber(
- nodes.simulation(), nodes.application(), nodes.verdict(),
+                        nodes.simulation(),
+                        nodes.application(),
+                        nodes.verdict(),
                         feed,
                         "the remote subscriber of " + cluster.name(),
                         random -> remote.contact(cluster.name()))));

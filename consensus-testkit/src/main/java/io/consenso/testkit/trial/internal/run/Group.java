@@ -101,7 +101,11 @@ final class Group<S extends ReplicatedState> {
         finding = nodes.verdict()::found;
         agreement = new AgreementCheck(finding);
         checks = new CheckedMachine.Checks<>(
-                agreement, new EffectsCheck(history, finding), plan.machine()::checkAndDigest, environment.state(), application);
+                agreement,
+                new EffectsCheck(history, finding),
+                plan.machine()::checkAndDigest,
+                environment.state(),
+                application);
         divergences = new Divergences(finding);
         versions = new VersionCheck(finding);
         counted = new CountedStorages(what -> finding.accept(new AssertionError("one storage: " + what)));
@@ -121,10 +125,16 @@ final class Group<S extends ReplicatedState> {
                 .listener(divergences::listener)
                 .listener(application::listener)
                 .host((node, host) -> application.host(host));
-        disks = new StateDisks(simulation, application, nodes.verdict(), nodes.mayFailWrites(), kind, simulation.random("state disks/" + cluster.name()));
+        disks = new StateDisks(
+                simulation,
+                application,
+                nodes.verdict(),
+                nodes.mayFailWrites(),
+                kind,
+                simulation.random("state disks/" + cluster.name()));
         observer = observer();
-        cluster.engine(peer -> watcher.apply(
-                counted.watch(cluster, peer, observed(plan.engine().create(environment.limits(setup(peer))), peer))));
+        cluster.engine(peer -> watcher.apply(counted.watch(
+                cluster, peer, observed(plan.engine().create(environment.limits(setup(peer))), peer))));
         plan.equip(cluster);
     }
 

@@ -196,7 +196,9 @@ final class RecoveryChecks<S extends ReplicatedState> {
     /** The disk of the leader hangs, and the others must answer. Checked in the runs that fill its buffers, and some more. */
     void servesThoughADiskHangs() {
         boolean isDrawn = simulation.random("hanging disk").nextInt(8) == 0;
-        if (environment.replicas() < 3 || plan.cluster().replacesStorage() || !(environment.hasSmallLimits() || isDrawn)) {
+        if (environment.replicas() < 3
+                || plan.cluster().replacesStorage()
+                || !(environment.hasSmallLimits() || isDrawn)) {
             return;
         }
         PeerId leader = awaitLeaderOfAll();

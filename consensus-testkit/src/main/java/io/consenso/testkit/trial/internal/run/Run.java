@@ -84,7 +84,8 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         boolean mayChange = plan.mayChangeMembers(drawn.replicas(), options);
         int count = mayChange ? plan.cluster().drawGroups(random) : 1;
         environment = count > 1 && random.nextInt(4) > 0 ? drawn.withSlowClocks() : drawn;
-        changesMembers = mayChange && (random.nextBoolean() || count > 1 || plan.cluster().hasWitness() || letsNodesLeave());
+        changesMembers = mayChange
+                && (random.nextBoolean() || count > 1 || plan.cluster().hasWitness() || letsNodesLeave());
         traffic = new Traffic(simulation::now, environment.links().delayMin().multipliedBy(2));
         nodes = nodes(count, options);
         Load load = environment.hasLongReplies()
