@@ -103,7 +103,11 @@ public final class ProcessOperator {
         }
     }
 
-    /** @param isFormed whether a group was ever formed, which an operator knows from the logs */
+    /**
+     * Does what the autopilots advise.
+     *
+     * @param isFormed whether a group was ever formed, which an operator knows from the logs
+     */
     public void followAdvice(boolean isFormed) {
         for (String advice : advice()) {
             List<PeerId> missing = (advice.toLowerCase(Locale.ROOT).contains("start the members")
