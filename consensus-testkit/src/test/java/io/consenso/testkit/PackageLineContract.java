@@ -1,0 +1,107 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Checks the internal packages below an exported one: they are small, and each imports only earlier ones. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+public abstract class PackageLineContract {
+    private static final int CLASSES_MAX = 25;
+    private static final Path COMPILED = Path.of("target", "classes");
+
+    private final String exported;
+    private final List<String> line;
+    private final Class<?>[] values;
+    private final JavaClasses compiled;
+
+    /**
+     * Describes the packages below an exported one.
+     *
+     * @param names the packages below its package {@code internal}, the lowest first
+     * @param values the only types of the exported package that they may use
+     */
+    protected PackageLineContract(String exported, List<String> names, Class<?>... values) {
+        this.exported = exported;
+        this.values = values;
+        line = names.stream().map(name -> exported + ".internal." + name).toList();
+        compiled = new ClassFileImporter().importPath(COMPILED.resolve(exported.replace('.', '/')));
+    }
+
+    @Test
+    public void eachPackageImportsOnlyEarlierOnes() {
+        for (int i = 0; i < line.size(); i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(line.get(i))
+                    .should()
+                    .dependOnClassesThat(resideInAPackage(exported + ".internal..")
+                            .and(not(resideInAnyPackage(line.subList(0, i + 1).toArray(String[]::new)))))
+                    .check(compiled);
+        }
+    }
+
+    @Test
+    public void everyInternalPackageHasALayer() {
+        classes()
+                .that()
+                .resideInAPackage(exported + ".internal..")
+                .should()
+                .resideInAnyPackage(line.toArray(String[]::new))
+                .check(compiled);
+    }
+
+    @Test
+    public void theInternalsKnowOnlyValuesOfTheExportedPackage() {
+        noClasses()
+                .that()
+                .resideInAPackage(exported + ".internal..")
+                .should()
+                .dependOnClassesThat(resideInAPackage(exported).and(not(belongToAnyOf(values))))
+                .check(compiled);
+    }
+
+    @Test
+    public void noPackageHasTooManyInternalClasses() {
+        for (String name : line) {
+            assertThat(topLevelClasses(name)).as(name).hasSizeLessThanOrEqualTo(CLASSES_MAX);
+        }
+        assertThat(topLevelClasses(exported).filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC)))
+                .as(exported)
+                .hasSizeLessThanOrEqualTo(CLASSES_MAX);
+    }
+
+    @Test
+    public void noInternalPackageIsExported() throws IOException {
+        byte[] module = Files.readAllBytes(COMPILED.resolve("module-info.class"));
+        assertThat(ModuleDescriptor.read(ByteBuffer.wrap(module)).exports())
+                .map(ModuleDescriptor.Exports::source)
+                .contains(exported)
+                .doesNotContainAnyElementsOf(line);
+    }
+
+    private Stream<JavaClass> topLevelClasses(String packageName) {
+        return compiled.getPackage(packageName).getClasses().stream()
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
+    }
+}
