@@ -53,7 +53,7 @@ final class PaxosMutants {
                         "Proposer",
                         "raiseAt = node.now() + node.delays().timeoutNanos() + retryDelayNanos(); become(new Preparing(node, learner));",
                         """
-                        Promises raised = new Promises(node.newBallot(), node.chosen() + 1);
+                        var raised = new io.consenso.paxos.internal.quorum.Promises(node.newBallot(), node.chosen() + 1);
                         node.promise(raised.ballot());
                         become(new Leading(node, learner, acceptor, raised));
                         """),
@@ -251,7 +251,7 @@ final class PaxosMutants {
                         "A replica that has reported a vote has stored the value.",
                         "Acceptor",
                         "if (node.records().ballotAt(slot) != entry.epoch()) {",
-                        "if (node.records().ballotAt(slot) == Ballot.ZERO) {"),
+                        "if (node.records().ballotAt(slot) == io.consenso.paxos.internal.wire.Ballot.ZERO) {"),
                 mutant(
                         "votes-of-two-ballots-merged",
                         "A reply contains only votes for its own ballot.",

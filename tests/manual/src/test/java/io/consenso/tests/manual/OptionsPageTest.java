@@ -157,8 +157,8 @@ class OptionsPageTest {
             sessions of a group,           runtime.internal.request.Sessions,           SESSIONS_MAX
             the message of Rejected,       ConsensusException$Rejected,                 MESSAGE_LENGTH_MAX
             members of a Multi-Paxos,      paxos.Ballot,                                MEMBERS_MAX
-            peers of a node,               transport.netty.HandshakeRules,              PEERS_MAX
-            remote clients of a node,      transport.netty.ConnectionLimit,             CLIENTS_MAX
+            peers of a node,               transport.netty.internal.connection.HandshakeRules,              PEERS_MAX
+            remote clients of a node,      transport.netty.internal.flow.ConnectionLimit,             CLIENTS_MAX
             calls of Admin,                runtime.internal.remote.RemoteCalls,         ADMIN_CALLS_MAX
             a change of the members,       runtime.internal.member.MembershipRequests,  COMPLETION_NANOS_MAX
             checkpoint(),                  runtime.internal.replica.ReplicaAssembly,    CHECKPOINT_TIMEOUT
