@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
+import io.consenso.lab.mutation.MutantSelection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.TestFactory;
 class ExplorerMutantTest {
     private static final long BUDGET = 10_000;
     private static final long SEED = Long.getLong("consenso.mutants.seed", 1);
-    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
     private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
             .map(module -> Path.of("..", module, "src", "main", "java"))
             .toArray(Path[]::new);
@@ -81,7 +81,7 @@ class ExplorerMutantTest {
     Stream<DynamicTest> everyMutantIsCaught() {
         MutantLoader loader = MutantLoader.of(SOURCES);
         return PLANTED.stream()
-                .filter(planted -> planted.mutant.name().matches(ONLY))
+                .filter(planted -> MutantSelection.CURRENT.includes(planted.mutant))
                 .map(planted -> DynamicTest.dynamicTest(planted.mutant.name(), () -> {
                     String finding = MutantLoader.namesake(loader.load(planted.mutant), Search.class)
                             .apply(planted.where);

@@ -4,6 +4,7 @@ package io.consenso.lab.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.consenso.testkit.engine.TestedEngine;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  *   <li>{@code consenso.mutants.budget} is the number of seeds for each mutant (default 150). It should be at least
  *       ten times the mean number that a mutant needs.
  *   <li>{@code consenso.mutants.only} is a regular expression for the names of the mutants to test.
+ *   <li>{@code consenso.mutants.files} lists the source files whose mutants are tested, separated by commas.
  *   <li>{@code consenso.mutants.random} tests all mutants with the random runs of {@link TrialContract}, also those
  *       with a scenario, to measure what these runs find.
  * </ul>
@@ -31,7 +33,6 @@ import org.junit.jupiter.api.Test;
 abstract class MutantTest {
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 150);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
-    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
     private static final boolean RANDOM_ALONE = Boolean.getBoolean("consenso.mutants.random");
     private static final int SEEDS_UNCHANGED = 8;
     private static final Path[] SOURCES = Stream.of("consensus-api", "consensus-raft", "consensus-paxos")
@@ -65,7 +66,8 @@ abstract class MutantTest {
     @Test
     void everyMutantIsCaught() throws Exception {
         List<Mutant> chosen =
-                mutants.stream().filter(mutant -> mutant.name().matches(ONLY)).toList();
+                mutants.stream().filter(MutantSelection.CURRENT::includes).toList();
+        assumeFalse(chosen.isEmpty() && MutantSelection.CURRENT.files().isPresent(), "no mutant is in these files");
         List<MutantSearch.Outcome> outcomes = search().all(chosen, FIRST_SEED, BUDGET);
         outcomes.forEach(MutantTest::print);
         System.out.printf(

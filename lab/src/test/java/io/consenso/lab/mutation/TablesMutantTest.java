@@ -37,7 +37,6 @@ class TablesMutantTest {
     private static final Path SOURCES = Path.of("..", "consensus-storage-rocksdb", "src", "main", "java");
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 40);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
-    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
 
     private static final List<Mutant> MUTANTS = List.of(
             mutant(
@@ -86,7 +85,7 @@ class TablesMutantTest {
     Stream<DynamicTest> everyMutantIsCaught() {
         MutantLoader loader = MutantLoader.of(SOURCES);
         return MUTANTS.stream()
-                .filter(mutant -> mutant.name().matches(ONLY))
+                .filter(MutantSelection.CURRENT::includes)
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
                     Optional<String> finding = firstFinding(loader.load(mutant), BUDGET);
                     System.out.printf(Locale.ROOT, "%-32s %s%n", mutant.name(), finding.orElse("not caught"));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
+import io.consenso.lab.mutation.MutantSelection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,6 @@ class CoordinationMutantTest {
     private static final Path SOURCES = Path.of("..", "consensus-coordination", "src", "main", "java");
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 60);
     private static final long FIRST_SEED = Long.getLong("consenso.mutants.seed", 1);
-    private static final String ONLY = System.getProperty("consenso.mutants.only", ".*");
 
     private static final List<Mutant> MUTANTS = List.of(
             mutant(
@@ -144,7 +144,7 @@ class CoordinationMutantTest {
     Stream<DynamicTest> everyMutantIsCaught() {
         MutantLoader loader = MutantLoader.of(SOURCES);
         return MUTANTS.stream()
-                .filter(mutant -> mutant.name().matches(ONLY))
+                .filter(MutantSelection.CURRENT::includes)
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> search(mutant, loader.load(mutant))));
     }
 
