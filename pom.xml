@@ -613,10 +613,11 @@
       </properties>
     </profile>
     <profile>
+      <!-- -Danalysis: Error Prone and NullAway, with warnings as errors. .ci/run uses it. -->
       <id>static-analysis</id>
       <activation>
         <property>
-          <name>!quick</name>
+          <name>analysis</name>
         </property>
       </activation>
       <properties>
@@ -626,7 +627,7 @@
       <build>
         <plugins>
           <plugin>
-            <!-- The compiler takes classes of a quick build for up to date, and the analysis would never see their sources. -->
+            <!-- The compiler takes classes of another build for up to date, and the analysis would never see their sources. -->
             <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
