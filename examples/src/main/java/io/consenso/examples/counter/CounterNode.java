@@ -19,11 +19,11 @@ import java.time.Duration;
  * Runs {@link Counter} for the script {@code examples/counter}. Directories that began with storage format 1 have their
  * count in a group of another name, so this class continues that group instead.
  */
-final class CounterLauncher {
+final class CounterNode {
     private static final String OLD_GROUP = "default";
     private static final String PEERS = "a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003";
 
-    private CounterLauncher() {}
+    private CounterNode() {}
 
     /** The arguments are the id of the peer and the name of the engine. */
     public static void main(String[] args) throws Exception {
