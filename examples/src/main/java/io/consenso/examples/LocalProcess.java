@@ -21,7 +21,7 @@ public class LocalProcess {
     private final String id;
     private final List<String> command;
     private final Path log;
-    private @Nullable Process process;
+    private volatile @Nullable Process process;
 
     /** Creates a process that is not started yet. */
     public LocalProcess(String id, List<String> command, Path log) {

@@ -5,6 +5,7 @@ package io.consenso.examples.counter;
 import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.ReplicaOptions;
@@ -27,6 +28,7 @@ final class CounterNode {
 
     /** The arguments are the id of the peer and the name of the engine. */
     public static void main(String[] args) throws Exception {
+        LocalProcess.exitWithParent();
         PeerId self = PeerId.of(args[0]);
         Path directory = Path.of("data/counter", args[1], args[0]);
         if (!hasOldGroup(directory, self)) {

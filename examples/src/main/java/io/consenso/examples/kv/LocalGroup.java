@@ -4,18 +4,15 @@ package io.consenso.examples.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.internal.Launcher;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
@@ -31,20 +28,17 @@ final class LocalGroup {
     private static final int HTTP_DISTANCE = 2_000;
     private static final int PEER_DISTANCE = 10_000;
     private static final int CHANGE_MILLIS = 60_000;
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
 
     private final Protocol protocol;
     private final int founders;
     private final int firstPort;
     private final Path data;
     private final List<String> options;
-    private final List<LocalNode> nodes = new CopyOnWriteArrayList<>();
-
-    LocalGroup(Protocol protocol, int founders, int firstPort, Path data) {
-        this(protocol, founders, firstPort, data, List.of());
-    }
+    private final Launcher<LocalNode> launcher;
 
     /** Each node also gets the {@code options}. */
-    LocalGroup(Protocol protocol, int founders, int firstPort, Path data, List<String> options) {
+    LocalGroup(Protocol protocol, int founders, int firstPort, Path data, List<String> options) throws IOException {
         if (founders < 1 || founders > NODES_MAX) {
             throw new IllegalArgumentException("--nodes is 1 to " + NODES_MAX + ", not " + founders);
         }
@@ -56,10 +50,11 @@ final class LocalGroup {
         this.firstPort = firstPort;
         this.data = data;
         this.options = List.copyOf(options);
+        launcher = Launcher.in(data);
     }
 
     List<LocalNode> nodes() {
-        return nodes;
+        return launcher.nodes();
     }
 
     int pagePort() {
@@ -83,20 +78,27 @@ final class LocalGroup {
         return data.resolve(id(node) + ".added");
     }
 
-    /** Starts the founders, and the nodes that were added in earlier runs. */
-    void start() throws IOException {
-        requireFree(pagePort());
+    /** Starts the founders, and the nodes that were added in earlier runs. Returns the first leader. */
+    LocalNode start() throws IOException, InterruptedException {
+        Launcher.requireFree(pagePort());
+        List<LocalNode> nodes = new ArrayList<>();
         while (nodes.size() < founders || Files.exists(addedMark(nodes.size()))) {
             nodes.add(create(nodes.size()));
         }
         for (LocalNode node : nodes) {
-            node.launch();
+            launcher.start(node);
         }
+        return launcher.await("leader", LEADER_TIMEOUT, this::leader);
+    }
+
+    /** Reports the nodes that end, until this JVM ends. */
+    void watch() throws InterruptedException {
+        launcher.watch();
     }
 
     private LocalNode create(int node) throws IOException {
         for (int distance : new int[] {0, HTTP_DISTANCE, PEER_DISTANCE}) {
-            requireFree(port(node, distance));
+            Launcher.requireFree(port(node, distance));
         }
         String peers = (node < founders ? IntStream.range(0, founders) : IntStream.of(node))
                 .mapToObj(peer -> id(peer) + "=" + address(peer, PEER_DISTANCE))
@@ -113,20 +115,11 @@ final class LocalGroup {
         if (node >= founders) {
             arguments.add("--join");
         }
-        return new LocalNode(id(node), port(node, 0), arguments, data.resolve(id(node) + ".log"));
+        return new LocalNode(id(node), port(node, 0), arguments, data);
     }
 
-    private static void requireFree(int port) throws IOException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        } catch (IOException e) {
-            throw new IOException("port " + port + " is in use; choose another with --port (and --data)", e);
-        }
-    }
-
-    Optional<LocalNode> leader() {
-        return nodes.stream()
+    private Optional<LocalNode> leader() {
+        return nodes().stream()
                 .filter(node -> "leader".equals(node.info().get("role")))
                 .findFirst();
     }
@@ -134,36 +127,25 @@ final class LocalGroup {
     /** Starts a further node and makes it a voter. If that failed the last time, takes the same node again. */
     synchronized LocalNode add() throws IOException, InterruptedException {
         LocalNode leader = leader().orElseThrow(() -> new IOException("only a leader can add a node"));
-        if (leader.info().getOrDefault("voters", "").contains(id(nodes.size() - 1))) {
-            if (nodes.size() == NODES_MAX) {
+        int last = nodes().size() - 1;
+        if (leader.info().getOrDefault("voters", "").contains(id(last))) {
+            last++;
+            if (last == NODES_MAX) {
                 throw new IOException("there are at most " + NODES_MAX + " nodes");
             }
-            LocalNode created = create(nodes.size());
-            Files.writeString(addedMark(nodes.size()), "");
-            created.launch();
-            nodes.add(created);
+            LocalNode created = create(last);
+            Files.writeString(addedMark(last), "");
+            launcher.start(created);
         }
-        LocalNode added = nodes.get(nodes.size() - 1);
+        LocalNode added = nodes().get(last);
         while (added.fault() == LocalNode.Fault.NONE && added.info().isEmpty()) {
             Thread.sleep(100);
         }
         try (Jedis jedis = leader().orElse(leader).connect(CHANGE_MILLIS)) {
-            jedis.sendCommand(
-                    () -> Verb.ADDMEMBER.name().getBytes(UTF_8), added.id(), address(nodes.size() - 1, PEER_DISTANCE));
+            jedis.sendCommand(() -> Verb.ADDMEMBER.name().getBytes(UTF_8), added.id(), address(last, PEER_DISTANCE));
         } catch (JedisException e) {
             throw new IOException(added.id() + " was not added: " + e.getMessage(), e);
         }
         return added;
-    }
-
-    void stop() {
-        try {
-            for (LocalNode node : nodes) {
-                node.prepareStop();
-            }
-            new LocalCluster<>(nodes).stop();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

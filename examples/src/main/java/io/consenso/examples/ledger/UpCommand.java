@@ -4,18 +4,18 @@ package io.consenso.examples.ledger;
 
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
-import io.consenso.examples.LocalCluster;
-import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.internal.LaunchedNode;
+import io.consenso.examples.internal.Launcher;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
@@ -33,6 +33,7 @@ final class UpCommand implements Callable<Integer> {
     static final int PORT = 7101;
 
     private static final List<String> IDS = List.of("a", "b", "c");
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
     @Option(names = "--engine", defaultValue = "raft", description = "raft (default) or paxos.")
     private String engine;
@@ -62,32 +63,18 @@ final class UpCommand implements Callable<Integer> {
         if (port < 1 || port > portMax) {
             throw new IllegalArgumentException("--port must be from 1 to " + portMax + ", but is " + port);
         }
+        Launcher<LaunchedNode> launcher = Launcher.in(data);
         for (int i = 0; i < IDS.size(); i++) {
-            if (!LocalCluster.isFree(port + i)) {
-                throw new IOException("port " + (port + i) + " is in use; choose another with --port (and --data)");
-            }
+            Launcher.requireFree(port + i);
         }
-        var nodes = new LocalCluster<>(IDS.stream()
-                .map(id -> new LocalProcess(
-                        id, LocalProcess.java(LedgerCommand.class, arguments(id)), data.resolve(id + ".log")))
-                .toList());
-        var isStopping = new AtomicBoolean();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes, isStopping), "stop"));
-        LocalProcess.exitWithParent();
-        nodes.start();
-        awaitAnswer(nodes);
+        for (String id : IDS) {
+            launcher.start(new LaunchedNode("ledger", LedgerCommand.class, id, arguments(id), data));
+        }
+        awaitAnswer(launcher);
         System.out.println("The ledger is running:");
-        for (LocalProcess node : nodes.processes()) {
-            System.out.println("  node " + node.id() + ", pid " + node.process().pid() + ", log in " + node.log());
-            var unused = node.process().onExit().thenRun(() -> {
-                if (!isStopping.get()) {
-                    System.out.println("Node " + node.id() + " has ended. Start it again:\n  examples/ledger "
-                            + String.join(" ", arguments(node.id())));
-                }
-            });
-        }
+        launcher.nodes().forEach(node -> System.out.println("  " + node.describe()));
         printSuggestions();
-        new CountDownLatch(1).await();
+        launcher.watch();
         return 0;
     }
 
@@ -97,23 +84,13 @@ final class UpCommand implements Callable<Integer> {
         return List.of("node", "--id=" + id, "--peers=" + peers, "--data=" + data.resolve(id), "--engine=" + engine);
     }
 
-    private void awaitAnswer(LocalCluster<LocalProcess> nodes)
-            throws IOException, InterruptedException, ExecutionException {
+    private void awaitAnswer(Launcher<?> launcher) throws IOException, InterruptedException, ExecutionException {
         try (var transport = NettyTransport.client(addresses(port));
                 var client = Client.open(
-                        transport,
-                        LedgerCommand.GROUP,
-                        ClientOptions.defaults().withRequestTimeout(Duration.ofMinutes(1)))) {
+                        transport, LedgerCommand.GROUP, ClientOptions.defaults().withRequestTimeout(ANSWER_TIMEOUT))) {
             var members = client.admin().members();
-            while (!members.isDone()) {
-                for (LocalProcess node : nodes.processes()) {
-                    if (!node.isRunning()) {
-                        throw new IOException("node " + node.id() + " did not start; see " + node.log());
-                    }
-                }
-                Thread.sleep(50);
-            }
-            members.get();
+            launcher.await("answer", ANSWER_TIMEOUT, () -> Optional.of(members).filter(Future::isDone))
+                    .get();
         }
     }
 
@@ -130,14 +107,5 @@ final class UpCommand implements Callable<Integer> {
                 .forEach(words -> System.out.println("  examples/ledger " + words + at));
         System.out.println("  cli/consenso check --group " + LedgerCommand.GROUP + " --at " + address("a", port));
         System.out.println("Press Ctrl-C to stop it. The data stays in " + data + ".");
-    }
-
-    private static void stop(LocalCluster<LocalProcess> nodes, AtomicBoolean isStopping) {
-        isStopping.set(true);
-        try {
-            nodes.stop();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -9,6 +9,8 @@ import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.internal.LaunchedNode;
+import io.consenso.examples.internal.Launcher;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -71,17 +73,14 @@ public final class LockService {
         for (int port : LocalCluster.freePorts(NODES.size())) {
             peers.put(NODES.get(peers.size()), InetSocketAddress.createUnresolved("127.0.0.1", port));
         }
-        try (var cluster = new LocalCluster<>(NODES.stream()
-                .map(id -> process(id, peers, peers.get(id), data, protocol, turn))
-                .toList())) {
-            cluster.start();
-            cluster.processes()
-                    .forEach(node -> System.out.println(
-                            "  node " + node.id() + ", pid " + node.process().pid() + ", log in " + node.log()));
-            System.out.println(
-                    "The file is " + data.resolve(FILE) + ". Kill or stop any process. Press Ctrl-C to stop all.");
-            show(cluster, new GuardedFile(data.resolve(FILE)));
+        Launcher<LaunchedNode> launcher = Launcher.in(data);
+        for (var peer : peers.entrySet()) {
+            launcher.start(launched(peer.getKey(), peers, peer.getValue(), data, protocol, turn));
         }
+        launcher.nodes().forEach(node -> System.out.println("  " + node.describe()));
+        System.out.println(
+                "The file is " + data.resolve(FILE) + ". Kill or stop any process. Press Ctrl-C to stop all.");
+        show(launcher, new GuardedFile(data.resolve(FILE)));
         return CommandLine.ExitCode.SOFTWARE;
     }
 
@@ -100,6 +99,16 @@ public final class LockService {
             Path data,
             Protocol protocol,
             Duration turn) {
+        return launched(id, peers, listen, data, protocol, turn);
+    }
+
+    private static LaunchedNode launched(
+            String id,
+            Map<String, InetSocketAddress> peers,
+            InetSocketAddress listen,
+            Path data,
+            Protocol protocol,
+            Duration turn) {
         List<String> arguments = List.of(
                 "node",
                 "--id=" + id,
@@ -108,12 +117,13 @@ public final class LockService {
                 "--data=" + data,
                 "--engine=" + protocol.word(),
                 "--turn-ms=" + turn.toMillis());
-        return new LocalProcess(id, LocalProcess.java(LockService.class, arguments), data.resolve(id + ".log"));
+        return new LaunchedNode("lock-service", LockService.class, id, arguments, data);
     }
 
-    private static void show(LocalCluster<?> cluster, GuardedFile file) throws IOException, InterruptedException {
+    private static void show(Launcher<?> launcher, GuardedFile file) throws IOException, InterruptedException {
         long shown = 0;
-        while (cluster.processes().stream().anyMatch(LocalProcess::isRunning)) {
+        while (launcher.nodes().stream().anyMatch(LocalProcess::isRunning)) {
+            launcher.reportEnds();
             long last = shown;
             Optional<GuardedFile.Line> next =
                     file.lines().stream().filter(line -> line.token() > last).findFirst();
@@ -123,6 +133,7 @@ public final class LockService {
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }
+        launcher.reportEnds();
     }
 
     /**

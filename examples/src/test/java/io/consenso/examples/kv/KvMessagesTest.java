@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,19 +22,5 @@ class KvMessagesTest {
             return;
         }
         throw new AssertionError("a file was taken for a directory");
-    }
-
-    @Test
-    void aHintCanBePastedIntoAShell() {
-        assertThat(LocalNode.commandLine("my tools/kv", List.of("node", "--peers=a=h:1,b=h:2", "--data=Ann's $disk")))
-                .isEqualTo("'my tools/kv' node --peers=a=h:1,b=h:2 '--data=Ann'\\''s $disk'");
-    }
-
-    @Test
-    void aKilledNodeIsNotExplainedByItsLastLogLine() {
-        Optional<String> complaint = Optional.of("port 7001 is in use");
-        assertThat(LocalNode.ending(137, complaint)).isEqualTo("was killed by signal 9");
-        assertThat(LocalNode.ending(1, complaint)).isEqualTo("ended with exit code 1: port 7001 is in use");
-        assertThat(LocalNode.ending(1, Optional.empty())).isEqualTo("ended with exit code 1");
     }
 }

@@ -1,0 +1,153 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.internal;
+
+import io.consenso.examples.LocalCluster;
+import io.consenso.examples.LocalProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+
+/**
+ * Starts the nodes of an example, reports those that end, and stops the others when this JVM ends. Thread-safe.
+ *
+ * @param <N> the class of the nodes
+ */
+public final class Launcher<N extends LaunchedNode> {
+    private static final int POLL_MILLIS = 50;
+
+    /** How much later than a node this JVM may react to Ctrl-C. */
+    private static final int SIGNAL_DELAY_MILLIS = 200;
+
+    private final Path data;
+    private final List<N> nodes = new CopyOnWriteArrayList<>();
+    private volatile boolean isStopping;
+
+    private Launcher(Path data) {
+        this.data = data;
+    }
+
+    /** Returns a launcher for nodes that keep their files in this directory. Fails if they cannot write to it. */
+    public static <N extends LaunchedNode> Launcher<N> in(Path data) throws IOException {
+        requireWritable(data);
+        Launcher<N> launcher = new Launcher<>(data);
+        Runtime.getRuntime().addShutdownHook(new Thread(launcher::stop, "stop"));
+        LocalProcess.exitWithParent();
+        return launcher;
+    }
+
+    /** Checks the nearest directory that exists, so that a refused start creates nothing. */
+    private static void requireWritable(Path data) throws IOException {
+        Path existing = data.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isWritable(existing)) {
+            throw new IOException("cannot write to " + existing + "; choose another directory with --data");
+        }
+    }
+
+    /** Fails if a node cannot listen on this port of the loopback interface. */
+    public static void requireFree(int port) throws IOException {
+        if (!LocalCluster.isFree(port)) {
+            throw new IOException("port " + port + " is in use; choose another with --port (and --data)");
+        }
+    }
+
+    /** Starts a further node. */
+    public void start(N node) throws IOException {
+        node.start();
+        nodes.add(node);
+    }
+
+    /** Returns the nodes in the order of their first start. */
+    public List<N> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /**
+     * Returns the first value of the probe. Fails if a node ends before, or at the timeout.
+     *
+     * @param goal what the probe looks for, as a noun
+     */
+    public <T> T await(String goal, Duration timeout, Supplier<Optional<T>> probe)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < timeout.toNanos()) {
+            for (N node : nodes) {
+                if (!node.isRunning()) {
+                    blockIfStopping();
+                    throw new IOException("the cluster did not start: " + node.ending());
+                }
+            }
+            Optional<T> value = probe.get();
+            if (value.isPresent()) {
+                return value.get();
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        throw new IOException("no " + goal + " after " + timeout.toSeconds() + " s; see the logs in " + data);
+    }
+
+    /** Reports the nodes that end, until this JVM ends. */
+    public void watch() throws InterruptedException {
+        while (true) {
+            reportEnds();
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Prints why a node has ended and how to start it again, for each that has ended since the last call. */
+    public void reportEnds() throws InterruptedException {
+        for (N node : nodes) {
+            if (node.needsReport()) {
+                blockIfStopping();
+                node.takeReport().ifPresent(System.err::println);
+            }
+        }
+    }
+
+    /** Ctrl-C reaches the nodes, too. Their end is no failure then, and the caller has nothing more to do. */
+    private void blockIfStopping() throws InterruptedException {
+        Thread.sleep(SIGNAL_DELAY_MILLIS);
+        if (isStopping) {
+            new CountDownLatch(1).await();
+        }
+    }
+
+    private void stop() {
+        isStopping = true;
+        try {
+            resumePausedNodes();
+            new LocalCluster<>(nodes).stop();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A paused process does not react to a request to end. The user may have paused any node. */
+    private void resumePausedNodes() throws InterruptedException {
+        List<String> pids = nodes.stream()
+                .filter(LocalProcess::isRunning)
+                .map(node -> Long.toString(node.process().pid()))
+                .toList();
+        if (pids.isEmpty()) {
+            return;
+        }
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "kill -CONT \"$@\"", "sh"));
+        command.addAll(pids);
+        try {
+            // It prints nothing and may fail, because a node can end meanwhile.
+            new ProcessBuilder(command).start().waitFor();
+        } catch (IOException e) {
+            // Without a shell, a paused node is killed after the timeout.
+        }
+    }
+}
