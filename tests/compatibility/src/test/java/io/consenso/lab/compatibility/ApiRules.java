@@ -11,6 +11,11 @@ import java.util.Optional;
  * Finds the changes of an API that break the source code or the class files of a program. Each released line must
  * stay. One line has all components of a record, all constants of an enum, or all permitted subtypes, so these cannot
  * grow.
+ *
+ * <p>japicmp 0.27 cannot replace this comparison. It needs the jars of each release, and a shallow clone cannot build
+ * them. It also misses changes in {@code ApiRulesTest}: those of enums, records and sealed types, a changed constant, a
+ * protected method that becomes public, a new abstract method with package access, and the name, exports and transitive
+ * requirements of a module. And it rejects half of the harmless ones, such as a new method of a sealed interface.
  */
 final class ApiRules {
     private ApiRules() {}
