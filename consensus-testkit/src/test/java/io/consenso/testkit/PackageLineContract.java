@@ -25,10 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Checks the internal packages below an exported one: they are small, and each imports only earlier ones. */
+@SuppressWarnings("exports") // only tests extend it
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class PackageLineContract {
-    private static final int CLASSES_MAX = 25;
-    private static final Path COMPILED = Path.of("target", "classes");
+    protected static final int CLASSES_MAX = 25;
+    protected static final Path COMPILED = Path.of("target", "classes");
 
     private final String exported;
     private final List<String> line;
@@ -84,7 +85,7 @@ public abstract class PackageLineContract {
     @Test
     public void noPackageHasTooManyInternalClasses() {
         for (String name : line) {
-            assertThat(topLevelClasses(name)).as(name).hasSizeLessThanOrEqualTo(CLASSES_MAX);
+            assertThat(topLevelClasses(name)).as(name).hasSizeBetween(1, CLASSES_MAX);
         }
         assertThat(topLevelClasses(exported).filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC)))
                 .as(exported)
@@ -93,14 +94,24 @@ public abstract class PackageLineContract {
 
     @Test
     public void noInternalPackageIsExported() throws IOException {
-        byte[] module = Files.readAllBytes(COMPILED.resolve("module-info.class"));
-        assertThat(ModuleDescriptor.read(ByteBuffer.wrap(module)).exports())
-                .map(ModuleDescriptor.Exports::source)
-                .contains(exported)
-                .doesNotContainAnyElementsOf(line);
+        assertThat(exports()).contains(exported).doesNotContainAnyElementsOf(line);
     }
 
-    private Stream<JavaClass> topLevelClasses(String packageName) {
+    /** Returns the classes of the exported package and of those below it. */
+    protected final JavaClasses compiled() {
+        return compiled;
+    }
+
+    /** Returns the packages that the module exports. */
+    protected static List<String> exports() throws IOException {
+        byte[] module = Files.readAllBytes(COMPILED.resolve("module-info.class"));
+        return ModuleDescriptor.read(ByteBuffer.wrap(module)).exports().stream()
+                .map(ModuleDescriptor.Exports::source)
+                .toList();
+    }
+
+    /** Returns one class for each source file of the package, without {@code package-info}. */
+    protected final Stream<JavaClass> topLevelClasses(String packageName) {
         return compiled.getPackage(packageName).getClasses().stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
     }

@@ -6,114 +6,73 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import io.consenso.storage.rocksdb.internal.file.Logging;
 import io.consenso.storage.rocksdb.migration.Migration;
 import io.consenso.storage.rocksdb.migration.MigrationException;
+import io.consenso.testkit.PackageLineContract;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
-/** Checks that the internal packages are small and layered: each imports only packages to its left. */
-class PackageLineTest {
-    private static final int CLASSES_MAX = 25;
+/** Checks that the packages of the storage are small and layered. */
+class PackageLineTest extends PackageLineContract {
     private static final String STORAGE = "io.consenso.storage.rocksdb";
     private static final String INTERNAL = STORAGE + ".internal";
 
-    private static final List<String> LINE = Stream.of(
-                    "file",
-                    "directory",
-                    "space",
-                    "format",
-                    "journal",
-                    "table",
-                    "snapshot",
-                    "group",
-                    "upkeep",
-                    "opening")
-            .map(name -> INTERNAL + "." + name)
-            .toList();
+    private static final List<String> LINE = List.of(
+            "file", "directory", "space", "format", "journal", "table", "snapshot", "group", "upkeep", "opening");
 
     /** Public types that cannot move, and that count as a part of the first package. */
-    private static final DescribedPredicate<JavaClass> BASE = belongToAnyOf(
-            DurableFiles.class,
-            MigrationException.class,
-            NativeLibrary.class,
-            RecordFile.class,
-            RocksOptions.class,
-            SnapshotNames.class,
-            UnusableStorageException.class,
-            UnusableStorageException.Kind[].class);
+    private static final Class<?>[] BASE = {
+        DurableFiles.class,
+        MigrationException.class,
+        NativeLibrary.class,
+        RecordFile.class,
+        RocksOptions.class,
+        SnapshotNames.class,
+        UnusableStorageException.class,
+        UnusableStorageException.Kind[].class
+    };
 
-    private static final JavaClasses CLASSES = new ClassFileImporter().importPath("target/classes");
+    private static final DescribedPredicate<JavaClass> FIRST_LAYER =
+            resideInAnyPackage(INTERNAL + "." + LINE.get(0), STORAGE + ".proto").or(belongToAnyOf(BASE));
 
-    @ParameterizedTest
-    @FieldSource("LINE")
-    void importsOnlyLowerLayers(String origin) {
-        DescribedPredicate<JavaClass> allowed = upTo(origin);
-        if (origin.equals(INTERNAL + ".opening")) {
-            allowed = allowed.or(belongToAnyOf(Migration.class));
-        }
-        noClasses()
-                .that()
-                .resideInAPackage(origin)
-                .should()
-                .dependOnClassesThat(resideInAPackage(STORAGE + "..").and(not(allowed)))
-                .check(CLASSES);
+    PackageLineTest() {
+        super(STORAGE, LINE, BASE);
+    }
+
+    @Test
+    void onlyTheOpeningImportsTheMigrationAndNoLayerTheState() {
+        DescribedPredicate<JavaClass> internal = resideInAPackage(INTERNAL + "..");
+        DescribedPredicate<JavaClass> opening = resideInAPackage(INTERNAL + ".opening");
+        assertImportsOnly(internal.and(not(opening)), FIRST_LAYER.or(internal));
+        assertImportsOnly(opening, FIRST_LAYER.or(internal).or(belongToAnyOf(Migration.class)));
     }
 
     @Test
     void theBaseAndTheMigrationImportOnlyTheFirstLayer() {
-        DescribedPredicate<JavaClass> first = upTo(LINE.get(0));
         DescribedPredicate<JavaClass> migration = resideInAPackage(STORAGE + ".migration..");
-        noClasses()
-                .that(BASE)
-                .should()
-                .dependOnClassesThat(resideInAPackage(STORAGE + "..").and(not(first)))
-                .check(CLASSES);
-        noClasses()
-                .that(migration)
-                .should()
-                .dependOnClassesThat(resideInAPackage(STORAGE + "..").and(not(first.or(migration))))
-                .check(CLASSES);
-    }
-
-    @Test
-    void everyInternalPackageHasALayer() {
-        classes()
-                .that()
-                .resideInAPackage(INTERNAL + "..")
-                .should()
-                .resideInAnyPackage(LINE.toArray(String[]::new))
-                .check(CLASSES);
+        assertImportsOnly(belongToAnyOf(BASE), FIRST_LAYER);
+        assertImportsOnly(migration, FIRST_LAYER.or(migration));
     }
 
     @Test
     void theTopPackageHasOnlyPublicTypes() {
-        classes()
-                .that()
-                .resideInAPackage(STORAGE)
-                .and(DescribedPredicate.describe("are source files", PackageLineTest::isSourceFile))
-                .should()
-                .bePublic()
-                .check(CLASSES);
+        assertThat(topLevelClasses(STORAGE))
+                .isNotEmpty()
+                .allMatch(type -> type.getModifiers().contains(JavaModifier.PUBLIC));
     }
 
-    @ParameterizedTest
-    @FieldSource("LINE")
-    void isSmall(String name) {
-        assertThat(CLASSES.getPackage(name).getClasses())
-                .filteredOn(PackageLineTest::isSourceFile)
-                .hasSizeBetween(1, CLASSES_MAX);
+    /** The storage is an automatic module, which has no list of exports. If it gets one, delete this method. */
+    @Test
+    @Override
+    public void noInternalPackageIsExported() {
+        assertThat(COMPILED.resolve("module-info.class")).doesNotExist();
     }
 
     @Test
@@ -121,13 +80,11 @@ class PackageLineTest {
         assertThat(Logging.NAME).isEqualTo(RocksStorage.class.getName());
     }
 
-    private static DescribedPredicate<JavaClass> upTo(String last) {
-        return resideInAnyPackage(LINE.subList(0, LINE.indexOf(last) + 1).toArray(String[]::new))
-                .or(resideInAPackage(STORAGE + ".proto"))
-                .or(BASE);
-    }
-
-    private static boolean isSourceFile(JavaClass type) {
-        return type.isTopLevelClass() && !type.getSimpleName().equals("package-info");
+    private void assertImportsOnly(DescribedPredicate<JavaClass> origin, DescribedPredicate<JavaClass> allowed) {
+        noClasses()
+                .that(origin)
+                .should()
+                .dependOnClassesThat(resideInAPackage(STORAGE + "..").and(not(allowed)))
+                .check(compiled());
     }
 }
