@@ -2,12 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.consenso.testkit.faults.FaultSchedule;
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 
 /**
  * The command line that repeats a run.
@@ -24,11 +30,14 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
     private static final String SCHEDULE = "consenso.schedule";
     private static final long FRESH_MAX = 1L << 40;
     private static final Set<String> OWN = Set.of("Replay", "Trial", "Campaign", "FailureAnalysis");
+    private static final Pattern MODULE = Pattern.compile("<(?:module|subproject)>([^<]+)<");
 
     /** Returns the Maven command for the running test. The class is needed if the test method is inherited. */
     static Replay byTest(Optional<Class<?>> test) {
         return new Replay(
-                "mvn test" + module() + " -Dtest='" + caller(test) + "'", "-D" + SEED + "=", "-D" + SCHEDULE + "=");
+                "mvn test" + module(basedir()) + " -Dtest='" + caller(test) + "'",
+                "-D" + SEED + "=",
+                "-D" + SCHEDULE + "=");
     }
 
     static Replay byCommand(String command) {
@@ -71,11 +80,34 @@ record Replay(String command, String seedFlag, String scheduleFlag) {
         return Path.of(System.getProperty("basedir", "")).toAbsolutePath().normalize();
     }
 
-    /** Returns the Maven option for the module if the parent directory is a project, too. */
-    private static String module() {
-        Path above = basedir().getParent();
-        boolean isModule = above != null && Files.exists(above.resolve("pom.xml"));
-        return isModule ? " -pl " + basedir().getFileName() + " -am -Dsurefire.failIfNoSpecifiedTests=false" : "";
+    /** Returns the Maven options that select the module from the root of its build. A single project needs none. */
+    static String module(Path directory) {
+        Path root = directory;
+        for (Path above = directory.getParent(); above != null; above = above.getParent()) {
+            if (modules(above).contains(path(above, root))) {
+                root = above;
+            }
+        }
+        return root.equals(directory)
+                ? ""
+                : " -pl " + path(root, directory) + " -am -Dsurefire.failIfNoSpecifiedTests=false";
+    }
+
+    /** Returns the directories that the POM in this directory lists as modules, or none if it has no POM. */
+    private static List<String> modules(Path directory) {
+        try {
+            String pom = new String(Files.readAllBytes(directory.resolve("pom.xml")), UTF_8);
+            return MODULE.matcher(pom.replaceAll("(?s)<!--.*?-->", ""))
+                    .results()
+                    .map(module -> module.group(1).strip().replaceAll("^\\./|/(pom\\.xml)?$", ""))
+                    .toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static String path(Path from, Path to) {
+        return from.relativize(to).toString().replace(File.separatorChar, '/');
     }
 
     private static String caller(Optional<Class<?>> test) {
