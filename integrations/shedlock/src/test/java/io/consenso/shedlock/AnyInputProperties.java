@@ -28,7 +28,7 @@ class AnyInputProperties {
         return bytes;
     }
 
-    @Property(tries = 300)
+    @Property(tries = 3_000)
     void anyCommandGetsAReplyAndLeavesAStateThatCanBeRestored(@ForAll Random random) throws IOException {
         ShedLockMachine machine = new ShedLockMachine();
         byte[] valid = LockCommand.lock("j".repeat(200), new UUID(1, 2), 50, 100)
@@ -44,14 +44,14 @@ class AnyInputProperties {
         machine.restore(new ByteArrayInputStream(out.toByteArray()));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 3_000)
     void anyReplyIsDecodedExactlyOrNotAtAll(@ForAll Random random) {
         Bytes valid = new LockReply(LockReply.Outcome.DONE, 1, 2).encode();
         Bytes input = Bytes.wrap(damaged(valid.toArray(), random));
         LockReply.decode(input).ifPresent(reply -> assertThat(reply.encode()).isEqualTo(input));
     }
 
-    @Property(tries = 300)
+    @Property(tries = 3_000)
     void anySnapshotIsReadOrRefusedWithLittleMemory(@ForAll Random random) {
         byte[] input = damaged(ShedLockMachineTest.hex(ShedLockMachineTest.SNAPSHOT), random);
         // The first call may load classes.

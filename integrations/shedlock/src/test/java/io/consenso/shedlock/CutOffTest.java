@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.shedlock;
 
-import static io.consenso.shedlock.RealGroup.await;
+import static io.consenso.testkit.RealGroup.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.raft.Raft;
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Timeout(300)
 class CutOffTest {
-    private RealGroup group;
+    private ShedLockGroup group;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        group = new RealGroup(Raft.engine(), directory);
+        group = new ShedLockGroup(Raft.engine(), directory);
     }
 
     @AfterEach
@@ -37,7 +37,7 @@ class CutOffTest {
     }
 
     private Optional<SimpleLock> lock(int member, String name) {
-        return new ConsensoLockProvider(group.replicas.get(member))
+        return new ConsensoLockProvider(group.replicas().get(member))
                 .lock(new LockConfiguration(Instant.now(), name, Duration.ofHours(1), Duration.ZERO));
     }
 

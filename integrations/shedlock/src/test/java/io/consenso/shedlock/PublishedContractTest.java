@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the tests that ShedLock publishes for its providers against three real replicas. */
 @Tag("process")
 class PublishedContractTest {
-    private static RealGroup raft;
-    private static RealGroup paxos;
+    private static ShedLockGroup raft;
+    private static ShedLockGroup paxos;
     private static List<GroupCalls> clients;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        raft = new RealGroup(Raft.engine(), directory.resolve("raft"));
-        paxos = new RealGroup(Paxos.engine(), directory.resolve("paxos"));
+        raft = new ShedLockGroup(Raft.engine(), directory.resolve("raft"));
+        paxos = new ShedLockGroup(Paxos.engine(), directory.resolve("paxos"));
         clients = List.of(paxos.client(), paxos.client());
     }
 
@@ -41,10 +41,10 @@ class PublishedContractTest {
     /** Each provider uses the next replica or client. */
     abstract static class Contract extends AbstractExtensibleLockProviderIntegrationTest {
         private final AtomicInteger turn = new AtomicInteger();
-        private final RealGroup group;
+        private final ShedLockGroup group;
         private final List<? extends GroupCalls> callers;
 
-        Contract(RealGroup group, List<? extends GroupCalls> callers) {
+        Contract(ShedLockGroup group, List<? extends GroupCalls> callers) {
             this.group = group;
             this.callers = callers;
         }
@@ -68,7 +68,7 @@ class PublishedContractTest {
     @Nested
     class OnMembersWithRaft extends Contract {
         OnMembersWithRaft() {
-            super(raft, raft.replicas);
+            super(raft, raft.replicas());
         }
     }
 

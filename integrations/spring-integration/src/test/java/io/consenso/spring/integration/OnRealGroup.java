@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class OnRealGroup {
-    static RealGroup group;
+    static CoordinationGroup group;
 
     @BeforeAll
     static void startGroup(@TempDir Path directory) throws Exception {
-        group = new RealGroup(directory);
+        group = new CoordinationGroup(directory);
     }
 
     @AfterEach
