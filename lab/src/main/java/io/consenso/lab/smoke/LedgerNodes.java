@@ -13,6 +13,7 @@ import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.ledger.LedgerCommand;
+import io.consenso.lab.process.FaultyDisk;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.lock.GuardedFile;
 import io.consenso.examples.lock.LockService;
+import io.consenso.lab.process.SlowLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.process.FaultyDisk;
+import io.consenso.lab.process.HostsFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

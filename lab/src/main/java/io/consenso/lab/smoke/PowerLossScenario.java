@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.process.FaultyDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -7,6 +7,8 @@ import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Scripts;
+import io.consenso.lab.process.HostsFile;
+import io.consenso.lab.process.SlowLink;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ package io.consenso.lab.spring;
 import static java.util.stream.Collectors.joining;
 
 import io.consenso.examples.LocalCluster;
-import io.consenso.lab.smoke.SlowLink;
+import io.consenso.lab.process.SlowLink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.smoke;
+package io.consenso.lab.process;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,9 +11,9 @@ import java.util.Map;
  *
  * @param library the value for {@code LD_PRELOAD}
  */
-record FaultyDisk(Path library) {
+public record FaultyDisk(Path library) {
     /** Compiles the library into this directory. Needs Linux and a C compiler. */
-    static FaultyDisk compile(Path launcher, Path directory) throws IOException, InterruptedException {
+    public static FaultyDisk compile(Path launcher, Path directory) throws IOException, InterruptedException {
         Path source = launcher.resolveSibling("../consensus-storage-rocksdb/src/test/native/faultydisk.c")
                 .normalize();
         Path library = directory.resolve("libfaultydisk.so").toAbsolutePath();
@@ -39,7 +39,7 @@ record FaultyDisk(Path library) {
     /**
      * Returns the environment variables that simulate the disk for this directory. The directory must be a real path.
      */
-    Map<String, String> under(Path directory) {
+    public Map<String, String> under(Path directory) {
         return Map.of("LD_PRELOAD", library.toString(), "FAULTY_DIR", directory.toString());
     }
 }

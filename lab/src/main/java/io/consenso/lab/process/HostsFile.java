@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.smoke;
+package io.consenso.lab.process;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * Replaces the name server for one JVM, which reads this file at each lookup. To simulate a name server that hangs, the
  * file becomes a pipe without a writer.
  */
-final class HostsFile {
+public final class HostsFile {
     private final Path link;
     private final Path answers;
     private final Path pipe;
@@ -23,7 +23,7 @@ final class HostsFile {
     /** Completes when the first lookup hangs. */
     private final CompletableFuture<OutputStream> lookup = new CompletableFuture<>();
 
-    HostsFile(Path link, String content) throws IOException {
+    public HostsFile(Path link, String content) throws IOException {
         this.link = link;
         this.content = content;
         answers = Files.writeString(link.resolveSibling(link.getFileName() + ".answers"), content);
@@ -32,12 +32,12 @@ final class HostsFile {
     }
 
     /** Returns JVM options that use this file. */
-    String javaOptions() {
+    public String javaOptions() {
         return "-Djdk.net.hosts.file=" + link;
     }
 
     /** Makes all further lookups hang. Call this only once. */
-    void hang() throws IOException, InterruptedException {
+    public void hang() throws IOException, InterruptedException {
         if (new ProcessBuilder("mkfifo", pipe.toString()).inheritIO().start().waitFor() != 0) {
             throw new IOException("mkfifo " + pipe + " failed");
         }
@@ -57,12 +57,12 @@ final class HostsFile {
     }
 
     /** Returns whether a lookup hangs. */
-    boolean isLookupHanging() {
+    public boolean isLookupHanging() {
         return lookup.isDone();
     }
 
     /** Answers the lookups that hang, and all later ones. At least one lookup must hang. */
-    void answer() throws IOException {
+    public void answer() throws IOException {
         pointTo(answers);
         try (OutputStream out = lookup.join()) {
             out.write(content.getBytes(StandardCharsets.UTF_8));

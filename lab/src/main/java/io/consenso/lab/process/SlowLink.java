@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.smoke;
+package io.consenso.lab.process;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +97,7 @@ public final class SlowLink implements AutoCloseable {
     }
 
     /** Closes the connections that are open now. */
-    void cut() throws IOException {
+    public void cut() throws IOException {
         for (Socket caller : callers) {
             caller.close();
         }
