@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.availability;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.testkit.history.History;
@@ -123,11 +125,5 @@ final class Audit {
 
     private static String describe(Operation write) {
         return "write " + write.id() + " to " + write.key() + " of " + write;
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.availability;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -203,12 +205,6 @@ final class RunningLoad implements AutoCloseable {
 
     private static long millis(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
     }
 
     @Override

@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
-import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -17,36 +16,24 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The three {@link BenchNode} processes of a system. */
-final class BenchCluster implements AutoCloseable {
+final class BenchCluster extends ProcessCluster<LocalProcess> {
     private static final Pattern WRITTEN = Pattern.compile("\nwrite_bytes: (\\d+)");
-    static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private final BenchSystem client;
     private final BenchGroup group;
-    private final LocalCluster<LocalProcess> nodes;
 
     BenchCluster(BenchSystem client, String name, Path directory) {
+        super(directory, Duration.ofSeconds(90), Duration.ofMillis(20));
         this.client = client;
         group = BenchGroup.of(Systems.withoutBuild(name), directory);
-        nodes = new LocalCluster<>(IntStream.range(0, BenchGroup.SIZE)
-                .mapToObj(member -> new LocalProcess(
-                        String.valueOf(member),
-                        LocalProcess.java(BenchNode.class, group.arguments(member)),
-                        directory.resolve(member + ".log")))
-                .toList());
-    }
-
-    void start() throws IOException {
-        nodes.start();
-    }
-
-    /** Lets the processes clean up and end. */
-    void stop() throws InterruptedException {
-        nodes.stop();
+        for (int member = 0; member < BenchGroup.SIZE; member++) {
+            String id = String.valueOf(member);
+            add(new LocalProcess(id, LocalProcess.java(BenchNode.class, group.arguments(member)), log(id)));
+        }
     }
 
     LocalProcess node(int member) {
-        return nodes.processes().get(member);
+        return processes().get(member);
     }
 
     BenchConnection connect(int member, Load load) throws Exception {
@@ -54,15 +41,8 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Waits for a leader and returns its number. */
-    int leader() throws InterruptedException, TimeoutException {
-        for (long end = System.nanoTime() + WAIT_NANOS; System.nanoTime() < end; Thread.sleep(20)) {
-            for (int member = 0; member < BenchGroup.SIZE; member++) {
-                if (is(member, BenchServer.Status::isLeader)) {
-                    return member;
-                }
-            }
-        }
-        throw new TimeoutException("no leader within 90 s");
+    int leader() throws InterruptedException {
+        return find("a leader", () -> IntStream.range(0, BenchGroup.SIZE).boxed().filter(member -> is(member, BenchServer.Status::isLeader)).findFirst());
     }
 
     /** Returns the number of commands that a running replica has applied. */
@@ -71,21 +51,12 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Waits until a replica has applied this number of commands. */
-    void awaitApplied(int member, long commands) throws InterruptedException, TimeoutException {
-        long end = System.nanoTime() + WAIT_NANOS;
-        while (!is(member, status -> status.applied() >= commands)) {
-            if (System.nanoTime() > end) {
-                throw new TimeoutException("replica " + member + " has not caught up within 90 s");
-            }
-            Thread.sleep(2);
-        }
+    void awaitApplied(int member, long commands) throws InterruptedException {
+        await("replica " + member + " to catch up", Duration.ofMillis(2), () -> is(member, status -> status.applied() >= commands));
     }
 
     private boolean is(int member, Predicate<BenchServer.Status> expected) {
-        if (!node(member).isRunning()) {
-            throw new IllegalStateException(
-                    "a replica has ended; see " + node(member).log());
-        }
+        requireRunning(node(member));
         try {
             return expected.test(BenchServer.status(group.port(member, 0)));
         } catch (IOException e) {
@@ -95,7 +66,7 @@ final class BenchCluster implements AutoCloseable {
 
     /** Begins to measure the CPU time of all replicas. */
     CpuTime cpuTime() throws IOException {
-        return new CpuTime(nodes.processes().stream()
+        return new CpuTime(processes().stream()
                 .map(node -> node.process().toHandle())
                 .toList());
     }
@@ -114,14 +85,9 @@ final class BenchCluster implements AutoCloseable {
     }
 
     private long sum(ToLongFunction<ProcessHandle> counter) {
-        return nodes.processes().stream()
+        return processes().stream()
                 .map(node -> node.process().toHandle())
                 .mapToLong(counter)
                 .sum();
-    }
-
-    @Override
-    public void close() {
-        nodes.close();
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -23,11 +24,13 @@ import java.util.stream.Stream;
 
 /**
  * Gives each system its classes: those of this build, of another build of Consenso, or of the other libraries. The
- * classes of this package always come first, so that the same code measures all systems. Therefore they must use only
+ * classes of the measurement always come first, so that the same code measures all systems. Therefore they must use only
  * API that 0.2 has.
  */
 final class Builds {
-    private static final String PACKAGE = Builds.class.getPackageName().replace('.', '/');
+    private static final List<String> PACKAGES = Stream.of(Builds.class, ProcessCluster.class)
+            .map(type -> type.getPackageName().replace('.', '/'))
+            .toList();
 
     private final Map<String, String> jars = new HashMap<>();
     private final String peers;
@@ -71,17 +74,19 @@ final class Builds {
         Optional<String> classPath = classPathOf(system);
         if (classPath.isPresent()) {
             Path classes = directory.resolve("classes");
-            copyPackage(Files.createDirectories(classes.resolve(PACKAGE)));
+            for (String name : PACKAGES) {
+ copyPackage(name, Files.createDirectories(classes.resolve(name)));
+}
             command.set(command.indexOf("-cp") + 1, classes + File.pathSeparator + classPath.get());
         }
         return command;
     }
 
-    private static void copyPackage(Path target) throws IOException {
-        for (URL place : Collections.list(ClassLoader.getSystemResources(PACKAGE))) {
+    private static void copyPackage(String name, Path target) throws IOException {
+        for (URL place : Collections.list(ClassLoader.getSystemResources(name))) {
             if (place.openConnection() instanceof JarURLConnection packed) {
                 try (FileSystem jar = FileSystems.newFileSystem(pathOf(packed.getJarFileURL()))) {
-                    copyMissing(jar.getPath(PACKAGE), target);
+                    copyMissing(jar.getPath(name), target);
                 }
             } else {
                 copyMissing(pathOf(place), target);

@@ -7,9 +7,9 @@ import io.consenso.examples.LocalProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Properties;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Measures one system once and prints a {@link Row} for each value. Runs in its own process, which also creates the
@@ -81,7 +81,7 @@ public final class SystemRun {
                     measure(cluster, "read", inFlight, first, Load.closedLoop(inFlight, first, true));
                 }
             }
-            cluster.stop();
+            cluster.stopOrKill();
         }
         DirectoryTree.delete(directory.resolve("loads"));
     }
@@ -172,7 +172,7 @@ public final class SystemRun {
                 failOver(cluster, "kill", "-KILL");
                 failOver(cluster, "silence", "-STOP");
             }
-            cluster.stop();
+            cluster.stopOrKill();
         }
         DirectoryTree.delete(directory.resolve("faults"));
     }
@@ -217,12 +217,7 @@ public final class SystemRun {
             cluster.node(leader).signal(signal);
             one.resume();
             other.resume();
-            while (!one.hasSucceededSince(start) && !other.hasSucceededSince(start)) {
-                if (System.nanoTime() - start > BenchCluster.WAIT_NANOS) {
-                    throw new TimeoutException("no new leader within 90 s");
-                }
-                Thread.sleep(1);
-            }
+            cluster.await("a new leader", Duration.ofMillis(1), () -> one.hasSucceededSince(start) || other.hasSucceededSince(start));
             print(test, 0, 0, "s", (System.nanoTime() - start) / 1e9);
         }
         cluster.node(leader).kill();

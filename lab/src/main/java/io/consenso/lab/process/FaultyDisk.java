@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.process;
 
+import io.consenso.examples.LocalProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -37,9 +40,15 @@ public record FaultyDisk(Path library) {
     }
 
     /**
-     * Returns the environment variables that simulate the disk for this directory. The directory must be a real path.
+     * Starts a process whose directory is on the simulated disk.
+     *
+     * @param directory a real path, which is created if it is missing
+     * @param faults the variables of the library that describe the faults
      */
-    public Map<String, String> under(Path directory) {
-        return Map.of("LD_PRELOAD", library.toString(), "FAULTY_DIR", directory.toString());
+    public void start(LocalProcess process, Path directory, Map<String, String> faults) throws IOException {
+        Map<String, String> environment = new HashMap<>(faults);
+        environment.put("LD_PRELOAD", library.toString());
+        environment.put("FAULTY_DIR", Files.createDirectories(directory).toString());
+        process.start(environment);
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Forwards local TCP connections with a limited rate in each direction. */
-public final class SlowLink implements AutoCloseable {
+final class SlowLink implements AutoCloseable {
     /** The buffer is small, so that a heartbeat waits only for little data. */
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -26,7 +26,7 @@ public final class SlowLink implements AutoCloseable {
     private volatile boolean isDisconnected;
 
     /** Creates a link to a port of this machine. */
-    public SlowLink(int target, long bytesPerSecond) throws IOException {
+    SlowLink(int target, long bytesPerSecond) throws IOException {
         this.target = target;
         this.bytesPerSecond = bytesPerSecond;
         listener.setReceiveBufferSize(BUFFER_BYTES);
@@ -34,7 +34,7 @@ public final class SlowLink implements AutoCloseable {
         start(this::accept);
     }
 
-    public int port() {
+    int port() {
         return listener.getLocalPort();
     }
 
@@ -87,17 +87,17 @@ public final class SlowLink implements AutoCloseable {
     }
 
     /** Closes all connections, and also new ones until {@link #reconnect} is called. */
-    public void disconnect() throws IOException {
+    void disconnect() throws IOException {
         isDisconnected = true;
         cut();
     }
 
-    public void reconnect() {
+    void reconnect() {
         isDisconnected = false;
     }
 
     /** Closes the connections that are open now. */
-    public void cut() throws IOException {
+    void cut() throws IOException {
         for (Socket caller : callers) {
             caller.close();
         }

@@ -4,6 +4,7 @@ package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Scripts;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,7 +96,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
         private void startAll(String name) throws Exception {
             pods.start(THREE);
             for (int ordinal : THREE) {
-                LedgerNodes.await(pods.id(ordinal) + " to listen", pods.pod(ordinal)::listens);
+                pods.await(pods.id(ordinal) + " to listen", pods.pod(ordinal)::listens);
             }
             Smoke.print(
                     "  %,6d ms from listening to a write: %s",
@@ -185,12 +186,12 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
         private void reload(Path issuer, List<Path> trusted) throws Exception {
             long[] before = new long[THREE.length];
             for (int ordinal : THREE) {
-                before[ordinal] = pods.pod(ordinal).timesLogged(RELOADED);
+                before[ordinal] = ProcessCluster.timesLogged(pods.pod(ordinal), RELOADED);
             }
             updateSecrets(pods, issuer, trusted);
             for (int ordinal : THREE) {
                 Pod pod = pods.pod(ordinal);
-                LedgerNodes.await(pod.id() + " to reload", () -> pod.timesLogged(RELOADED) > before[ordinal]);
+                pods.await(pod.id() + " to reload", () -> ProcessCluster.timesLogged(pod, RELOADED) > before[ordinal]);
             }
         }
 
@@ -204,7 +205,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
             startEmpty(lost);
             for (int ordinal : THREE) {
                 Pod pod = pods.pod(ordinal);
-                LedgerNodes.await(
+                pods.await(
                         pod.id() + " to say why", () -> pod.readiness().contains("the majority is lost"));
             }
             load.ask("lost 4");

@@ -48,9 +48,9 @@ record Builds(String released, Path current) {
     }
 
     /** Returns a cluster that takes snapshots often and keeps little log before them. */
-    SmokeCluster cluster(Protocol protocol, Path data) throws IOException {
+    KvCluster cluster(Protocol protocol, Path data) {
         List<String> launcher = List.of("sh", "-c", "exec \"${KV_BUILD:-$0}\" node \"$@\" $KV_FLAGS", released);
-        return SmokeCluster.withBuilds(
+        return new KvCluster(
                 launcher, protocol, data, List.of("--snapshot-entries=200", "--trailing-entries=" + TRAILING_ENTRIES));
     }
 }

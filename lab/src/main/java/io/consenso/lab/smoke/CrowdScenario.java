@@ -2,12 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.process.ProcessCluster.FOUNDERS;
+
 import io.consenso.Bytes;
 import io.consenso.Role;
 import io.consenso.client.Client;
-import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.process.ProcessCluster;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Three members with 256 MiB of heap and 1,024 file descriptors face 2,000 clients that write, read large answers and
@@ -42,31 +44,21 @@ final class CrowdScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        List<Integer> ports = LocalCluster.freePorts(CrowdedNode.IDS.size());
-        List<LocalProcess> nodes = CrowdedNode.IDS.stream()
-                .map(id -> process(id, protocol, data, ports))
-                .toList();
-        String[] addresses = ports.stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
-        try (LocalCluster<LocalProcess> cluster = new LocalCluster<>(nodes);
-                NettyTransport transport = NettyTransport.client(addresses);
+        try (var cluster = new ProcessCluster<LocalProcess>(data, TIMEOUT, Duration.ofMillis(50));
+                NettyTransport transport = NettyTransport.client(FOUNDERS.stream().map(cluster::address).toArray(String[]::new));
                 Client modest = Client.open(transport, CrowdedNode.GROUP)) {
+            FOUNDERS.forEach(id -> cluster.add(process(cluster, id, protocol)));
             cluster.start();
-            new Run(nodes, ports, modest).run();
+            new Run(cluster, modest).run();
         }
     }
 
-    private static LocalProcess process(String id, Protocol protocol, Path data, List<Integer> ports) {
+    private static LocalProcess process(ProcessCluster<?> cluster, String id, Protocol protocol) {
+        List<String> arguments = new ArrayList<>(List.of(id, protocol.word(), cluster.path(id).toString()));
+        FOUNDERS.forEach(each -> arguments.add(Integer.toString(cluster.port(each))));
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 1024 && exec \"$@\"", "sh"));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(SmokeCluster.JAVA_OPTIONS.split(" ", -1)));
-        command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(
-                CrowdedNode.class.getName(),
-                id,
-                protocol.word(),
-                data.resolve(id).toString()));
-        ports.forEach(port -> command.add(port.toString()));
-        return new LocalProcess(id, command, data.resolve(id + ".log"));
+        command.addAll(ProcessCluster.java(CrowdedNode.class, arguments, "-XX:+ExitOnOutOfMemoryError"));
+        return new LocalProcess(id, command, cluster.log(id));
     }
 
     /** The last status that a node has printed. */
@@ -83,22 +75,24 @@ final class CrowdScenario implements Smoke.Scenario {
     }
 
     private static final class Run {
+        private final ProcessCluster<LocalProcess> cluster;
         private final List<LocalProcess> nodes;
         private final List<InetSocketAddress> addresses;
         private final Client modest;
         private final Pauses pauses = new Pauses();
         private long sum;
 
-        Run(List<LocalProcess> nodes, List<Integer> ports, Client modest) {
-            this.nodes = nodes;
+        Run(ProcessCluster<LocalProcess> cluster, Client modest) {
+            this.cluster = cluster;
             this.modest = modest;
-            addresses = ports.stream()
-                    .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+            nodes = cluster.processes();
+            addresses = FOUNDERS.stream()
+                    .map(id -> new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.port(id)))
                     .toList();
         }
 
         void run() throws Exception {
-            await("a leader", () -> leader().isPresent(), this::pause);
+            await("a leader", () -> leader().isPresent(), () -> {});
             await("commands on all members", () -> hasApplied(nodes, 10), this::useGroup);
             LocalProcess leader = leader().orElseThrow();
             long epoch = Report.of(leader).epoch();
@@ -115,11 +109,11 @@ final class CrowdScenario implements Smoke.Scenario {
             }
             long pause = pauses.takeMillis();
             Smoke.print("  the modest client: %,d commands and queries each, longest pause %d ms", sum, pause);
-            Smoke.require(pause <= PAUSE_MILLIS_MAX, "the modest client waited for " + pause + " ms");
+            require(pause <= PAUSE_MILLIS_MAX, "the modest client waited for " + pause + " ms");
             for (LocalProcess node : nodes) {
-                Smoke.require(Report.of(node).epoch() == epoch, node.id() + " has seen an election");
+                require(Report.of(node).epoch() == epoch, node.id() + " has seen an election");
             }
-            Smoke.require(leader().equals(Optional.of(leader)), leader.id() + " does not lead any more");
+            require(leader().equals(Optional.of(leader)), leader.id() + " does not lead any more");
             requireNoFault();
         }
 
@@ -156,12 +150,7 @@ final class CrowdScenario implements Smoke.Scenario {
             long read = modest.query(Bytes.EMPTY).get().toLong();
             pauses.acknowledged();
             sum++;
-            Smoke.require(replied == sum && read == sum, "the sum is " + sum + ", not " + replied + " and " + read);
-            pause();
-        }
-
-        private void pause() throws InterruptedException {
-            TimeUnit.MILLISECONDS.sleep(50);
+            require(replied == sum && read == sum, "the sum is " + sum + ", not " + replied + " and " + read);
         }
 
         private Optional<LocalProcess> leader() throws IOException {
@@ -185,10 +174,10 @@ final class CrowdScenario implements Smoke.Scenario {
         private void requireNoFault() throws IOException {
             for (LocalProcess node : nodes) {
                 for (String line : node.logLines()) {
-                    Smoke.require(FAULTS.stream().noneMatch(line::contains), node.id() + " has logged: " + line);
+                    require(FAULTS.stream().noneMatch(line::contains), node.id() + " has logged: " + line);
                 }
-                Smoke.require(node.isRunning(), node.id() + " has ended");
             }
+            cluster.requireRunning();
         }
 
         private interface Step {
@@ -196,14 +185,14 @@ final class CrowdScenario implements Smoke.Scenario {
         }
 
         private void await(String what, Callable<Boolean> condition, Step meanwhile) throws Exception {
-            long giveUp = System.nanoTime() + TIMEOUT.toNanos();
-            while (!condition.call()) {
+            cluster.await(what, () -> {
+                if (condition.call()) {
+                    return true;
+                }
                 requireNoFault();
-                Smoke.require(
-                        System.nanoTime() - giveUp < 0,
-                        "after " + TIMEOUT.toSeconds() + " s still waiting for " + what);
                 meanwhile.run();
-            }
+                return false;
+            });
         }
     }
 }

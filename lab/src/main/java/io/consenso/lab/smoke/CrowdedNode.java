@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.process.ProcessCluster.FOUNDERS;
+
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.PeerId;
@@ -20,14 +22,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A member with default limits that serves remote clients. It prints its status four times per second. */
 public final class CrowdedNode {
     static final String GROUP = "crowd";
-    static final List<String> IDS = List.of("a", "b", "c");
 
     /** Precedes the role, the epoch and the applied index. */
     static final String STATUS = "status: ";
@@ -40,9 +40,9 @@ public final class CrowdedNode {
     public static void main(String[] args) throws IOException, InterruptedException {
         LocalProcess.exitWithParent();
         Map<PeerId, InetSocketAddress> peers = new HashMap<>();
-        for (int i = 0; i < IDS.size(); i++) {
+        for (int i = 0; i < FOUNDERS.size(); i++) {
             peers.put(
-                    PeerId.of(IDS.get(i)),
+                    PeerId.of(FOUNDERS.get(i)),
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[3 + i])));
         }
         try (Node node =

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
-import static io.consenso.lab.smoke.Smoke.require;
+import static io.consenso.lab.Checks.require;
 
 import io.consenso.examples.Protocol;
 import io.consenso.spi.Storage;
@@ -34,7 +34,7 @@ final class DamageScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         List<String> flags = List.of("--snapshot-entries", "" + SNAPSHOT_ENTRIES, "--trailing-entries", "0");
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, flags)) {
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, flags)) {
             cluster.start();
             NodeProcess damaged = cluster.nodes().get(0);
             NodeProcess absent = cluster.nodes().get(1);

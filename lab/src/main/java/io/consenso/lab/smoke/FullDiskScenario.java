@@ -6,7 +6,6 @@ import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,12 +31,9 @@ final class FullDiskScenario implements Smoke.Scenario {
     public void run(Path launcher, Protocol protocol, Path temporary) throws Exception {
         Path data = temporary.toRealPath();
         FaultyDisk disk = FaultyDisk.compile(launcher, data);
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, List.of())) {
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, List.of())) {
             for (NodeProcess node : cluster.nodes()) {
-                Map<String, String> environment =
-                        new HashMap<>(disk.under(Files.createDirectory(data.resolve(node.id()))));
-                environment.putAll(Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
-                node.start(environment);
+                disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
             }
             cluster.awaitLeader();
             AtomicLong writes = new AtomicLong();
@@ -75,7 +71,7 @@ final class FullDiskScenario implements Smoke.Scenario {
         return data.resolve(node.id() + ".full");
     }
 
-    private static void awaitMore(SmokeCluster cluster, AtomicLong writes) throws InterruptedException {
+    private static void awaitMore(KvCluster cluster, AtomicLong writes) throws InterruptedException {
         long goal = writes.get() + WRITES;
         cluster.await("more writes", () -> writes.get() >= goal);
     }

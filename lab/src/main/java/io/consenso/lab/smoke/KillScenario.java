@@ -34,8 +34,8 @@ final class KillScenario implements Smoke.Scenario {
                 Integer.toString(ELECTION_TIMEOUT_MILLIS),
                 "--snapshot-entries",
                 "2000",
-                "--tls=" + tls.resolve(SmokeCluster.ID));
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, flags)) {
+                "--tls=" + tls.resolve(KvCluster.ID));
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, flags)) {
             cluster.start();
             Kills kills = new Kills(cluster);
             Load load = new Load(cluster, WRITERS, kills::acknowledged);
@@ -72,12 +72,12 @@ final class KillScenario implements Smoke.Scenario {
 
     /** Kills a node, waits until writes succeed again, and restarts the node. */
     private static final class Kills {
-        private final SmokeCluster cluster;
+        private final KvCluster cluster;
         private final List<Long> failOverMillis = new ArrayList<>();
         private final AtomicLong killed = new AtomicLong(NOT_YET);
         private final AtomicLong recovered = new AtomicLong(NOT_YET);
 
-        Kills(SmokeCluster cluster) {
+        Kills(KvCluster cluster) {
             this.cluster = cluster;
         }
 

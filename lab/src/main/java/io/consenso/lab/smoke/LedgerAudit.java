@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.examples.ledger.Ledger.SCHEMA;
+import static io.consenso.lab.Checks.require;
 
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
@@ -48,6 +49,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     private static final long OPENING_CENTS = 1_000;
     private static final String ORDER = "standing";
 
+    private final LedgerNodes nodes;
     private final TypedGroup<Request, Lookup, Answer, Booking> ledger;
     private final long orderMillis;
     private final AtomicLong notes = new AtomicLong();
@@ -60,6 +62,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
 
     /** Opens the accounts, and sets a standing order with this period. */
     LedgerAudit(LedgerNodes nodes, Duration period) throws ExecutionException, InterruptedException {
+        this.nodes = nodes;
         ledger = nodes.client.typed(SCHEMA);
         orderMillis = period.toMillis();
         for (String account : ACCOUNTS) {
@@ -100,7 +103,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         } catch (ExecutionException e) {
             ConsensusException failure = expected(e);
             boolean isRejected = failure instanceof ConsensusException.Rejected;
-            Smoke.require(
+            require(
                     !isRejected || String.valueOf(failure.getMessage()).contains("too little"), failure.toString());
             if (isRejected || !failure.mayBeApplied()) {
                 refused.add(transfer.note());
@@ -108,9 +111,9 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         }
         try {
             long total = ledger.query(new Total()).get().cents();
-            Smoke.require(total == OPENING_CENTS * ACCOUNTS.size(), "the sum of all accounts is " + total);
+            require(total == OPENING_CENTS * ACCOUNTS.size(), "the sum of all accounts is " + total);
         } catch (ExecutionException e) {
-            Smoke.require(!(expected(e) instanceof ConsensusException.Rejected), "the sum is refused: " + e);
+            require(!(expected(e) instanceof ConsensusException.Rejected), "the sum is refused: " + e);
         }
     }
 
@@ -124,7 +127,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     /** Waits until this number of further transfers is acknowledged. */
     void awaitTransfers(int count) throws Exception {
         int goal = acknowledged.size() + count;
-        LedgerNodes.await("more transfers", () -> {
+        nodes.await("more transfers", () -> {
             requireNoFailure();
             return acknowledged.size() >= goal;
         });
@@ -140,17 +143,17 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     void finish() throws Exception {
         isOver = true;
         threads.shutdown();
-        Smoke.require(threads.awaitTermination(2, TimeUnit.MINUTES), "a transfer does not end");
+        require(threads.awaitTermination(2, TimeUnit.MINUTES), "a transfer does not end");
         // This fails if the timer was lost.
         ledger.propose(new Cancel(ORDER)).get();
         Booking last = ledger.propose(new Open("last", 0)).get().bookings().get(0);
-        LedgerNodes.await("the end of the feed", () -> {
+        nodes.await("the end of the feed", () -> {
             requireNoFailure();
             return feed.contains(last);
         });
         List<Booking> bookings = List.copyOf(feed);
         requireEachOnce(bookings);
-        Smoke.require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
+        require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
         for (String account : ACCOUNTS) {
             requireStatement(account, bookings);
         }
@@ -164,16 +167,16 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         long number = 0;
         long dueMillis = 0;
         for (Booking booking : bookings) {
-            Smoke.require(booking.number() == ++number, "the feed has " + booking + " as event " + number);
-            Smoke.require(!refused.contains(booking.transfer().note()), "a refused transfer was applied: " + booking);
+            require(booking.number() == ++number, "the feed has " + booking + " as event " + number);
+            require(!refused.contains(booking.transfer().note()), "a refused transfer was applied: " + booking);
             if (booking.transfer().note().equals(ORDER)) {
-                Smoke.require(booking.timeMillis() >= dueMillis, "the standing order ran early or twice: " + booking);
+                require(booking.timeMillis() >= dueMillis, "the standing order ran early or twice: " + booking);
                 dueMillis = booking.timeMillis() + orderMillis;
             } else {
-                Smoke.require(seen.add(booking.transfer()), "a transfer was applied twice: " + booking);
+                require(seen.add(booking.transfer()), "a transfer was applied twice: " + booking);
                 // The accounts are opened before the order is set, and after it is cancelled.
                 boolean isOpening = booking.transfer().from().isEmpty();
-                Smoke.require(
+                require(
                         isOpening || booking.timeMillis() < dueMillis, "the standing order is late at " + booking);
             }
         }
@@ -197,8 +200,8 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
             page = ledger.query(new Statement(account, before, 100)).get();
             page.bookings().forEach(stated::addFirst);
         } while (!page.bookings().isEmpty());
-        Smoke.require(page.cents() == cents, account + " has " + page.cents() + ", but " + cents + " by the feed");
-        Smoke.require(List.copyOf(stated).equals(own), "the statement of " + account + " differs from the feed");
+        require(page.cents() == cents, account + " has " + page.cents() + ", but " + cents + " by the feed");
+        require(List.copyOf(stated).equals(own), "the statement of " + account + " differs from the feed");
     }
 
     @Override

@@ -18,7 +18,7 @@ final class LedgerKillScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (var nodes = new LedgerNodes(launcher, protocol, data, 40)) {
-            nodes.startAll();
+            nodes.start();
             try (var audit = new LedgerAudit(nodes, Duration.ofMillis(200))) {
                 audit.start(4);
                 audit.awaitTransfers(100);
@@ -30,11 +30,11 @@ final class LedgerKillScenario implements Smoke.Scenario {
 
                 Files.createFile(nodes.powerOffMark());
                 for (String id : nodes.ids()) {
-                    LedgerNodes.await(
+                    nodes.await(
                             id + " to lose its power", () -> !nodes.process(id).isRunning());
                 }
                 Files.delete(nodes.powerOffMark());
-                nodes.startAll();
+                nodes.start();
                 audit.awaitTransfers(100);
                 audit.finish();
             }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.examples.Protocol;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,14 +20,14 @@ final class LedgerMembersScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (var nodes = new LedgerNodes(launcher, protocol, data, 100)) {
-            nodes.startAll();
+            nodes.start();
             try (var audit = new LedgerAudit(nodes, Duration.ofMillis(200))) {
                 audit.start(4);
                 audit.awaitTransfers(100);
                 fillAndFree(nodes, audit, nodes.leader());
                 for (String id : nodes.ids()) {
                     nodes.replace(id, id + "2");
-                    Smoke.require(nodes.timesLogged(id + "2", "snapshot installed") > 0, "no snapshot was installed");
+                    require(nodes.timesLogged(id + "2", "snapshot installed") > 0, "no snapshot was installed");
                     audit.awaitTransfers(20);
                 }
                 audit.finish();
@@ -37,13 +39,13 @@ final class LedgerMembersScenario implements Smoke.Scenario {
     /** The node may halt, if RocksDB has written to the full disk. It must never apply something else than the others. */
     private static void fillAndFree(LedgerNodes nodes, LedgerAudit audit, String id) throws Exception {
         Files.createFile(nodes.fullMark(id));
-        LedgerNodes.await("another leader", () -> !nodes.leader().equals(id));
+        nodes.await("another leader", () -> !nodes.leader().equals(id));
         audit.awaitTransfers(100);
         boolean hasHalted = nodes.timesLogged(id, "halted") > 0;
-        Smoke.require(hasHalted || nodes.process(id).isRunning(), id + " has ended without a halt");
+        require(hasHalted || nodes.process(id).isRunning(), id + " has ended without a halt");
         Files.delete(nodes.fullMark(id));
         if (hasHalted) {
-            LedgerNodes.await(id + " to end", () -> !nodes.process(id).isRunning());
+            nodes.await(id + " to end", () -> !nodes.process(id).isRunning());
             nodes.start(id, Map.of());
         }
         nodes.awaitCaughtUp(id);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.Divergence;
 import io.consenso.PeerId;
 import io.consenso.client.Admin;
@@ -9,11 +11,11 @@ import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
 import io.consenso.examples.DirectoryTree;
-import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.ledger.LedgerCommand;
 import io.consenso.lab.process.FaultyDisk;
+import io.consenso.lab.process.ProcessCluster;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,26 +24,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /** Three processes of {@code examples/ledger} on simulated faulty disks, and a client of theirs. */
-final class LedgerNodes implements AutoCloseable {
+final class LedgerNodes extends ProcessCluster<LocalProcess> {
     static final int TRAILING_ENTRIES = 10;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    private final Map<String, String> addresses = new LinkedHashMap<>();
-    private final Map<String, LocalProcess> members = new LinkedHashMap<>();
     private final Protocol protocol;
-    private final Path data;
     private final long snapshotEntries;
     private final FaultyDisk disk;
     private final NettyTransport transport;
@@ -50,60 +46,45 @@ final class LedgerNodes implements AutoCloseable {
 
     /** Creates the processes without starting them. */
     LedgerNodes(Path launcher, Protocol protocol, Path data, long snapshotEntries) throws Exception {
+        super(data.toRealPath(), TIMEOUT, Duration.ofMillis(10));
         this.protocol = protocol;
-        this.data = data.toRealPath();
         this.snapshotEntries = snapshotEntries;
         disk = FaultyDisk.compile(launcher, data);
-        List<String> founders = List.of("a", "b", "c");
-        String peers = founders.stream().map(this::peer).collect(Collectors.joining(","));
-        founders.forEach(id -> create(id, "--peers=" + peers));
-        transport = NettyTransport.client(String.join(",", addresses.values()));
+        FOUNDERS.forEach(id -> create(id, "--peers=" + peers(this::address)));
+        transport = NettyTransport.client(FOUNDERS.stream().map(this::address).collect(Collectors.joining(",")));
         client = Client.open(
                 transport, LedgerCommand.GROUP, ClientOptions.defaults().withRequestTimeout(TIMEOUT));
         admin = client.admin();
     }
 
-    private String peer(String id) {
-        addresses.put(id, "127.0.0.1:" + LocalCluster.freePorts(1).get(0));
-        return id + "=" + addresses.get(id);
-    }
-
     private void create(String id, String... flags) {
-        List<String> command = LocalProcess.java(
-                LedgerCommand.class,
-                List.of(
-                        "node",
-                        "--id=" + id,
-                        "--data=" + data.resolve(id),
-                        "--engine=" + protocol.word(),
-                        "--snapshot-entries=" + snapshotEntries,
-                        "--trailing-entries=" + TRAILING_ENTRIES));
-        command.addAll(List.of(flags));
-        List<String> options = new ArrayList<>(List.of(SmokeCluster.JAVA_OPTIONS.split(" ", -1)));
-        options.add("-Dlogback.configurationFile=logback.xml");
-        command.addAll(command.indexOf("-cp"), options);
-        members.put(id, new LocalProcess(id, command, data.resolve(id + ".log")));
+        List<String> arguments = new ArrayList<>(List.of(
+                "node",
+                "--id=" + id,
+                "--data=" + path(id),
+                "--engine=" + protocol.word(),
+                "--snapshot-entries=" + snapshotEntries,
+                "--trailing-entries=" + TRAILING_ENTRIES));
+        arguments.addAll(List.of(flags));
+        add(new LocalProcess(id, java(LedgerCommand.class, arguments), log(id)));
     }
 
     List<String> ids() {
-        return List.copyOf(members.keySet());
-    }
-
-    LocalProcess process(String id) {
-        return Objects.requireNonNull(members.get(id));
+        return processes().stream().map(LocalProcess::id).toList();
     }
 
     /** Returns the file whose existence makes the disk of this node full. */
     Path fullMark(String id) {
-        return data.resolve(id + ".full");
+        return path(id + ".full");
     }
 
     /** Returns the file whose existence cuts the power of all nodes. */
     Path powerOffMark() {
-        return data.resolve("power-off");
+        return path("power-off");
     }
 
-    void startAll() throws IOException {
+    @Override
+    public void start() throws IOException {
         for (String id : ids()) {
             start(id, Map.of());
         }
@@ -111,29 +92,27 @@ final class LedgerNodes implements AutoCloseable {
 
     /** Starts a node with these further variables for its disk. */
     void start(String id, Map<String, String> faults) throws IOException {
-        Map<String, String> environment = new HashMap<>(disk.under(Files.createDirectories(data.resolve(id))));
+        Map<String, String> environment = new HashMap<>();
         // The simulated disk numbers its removed files from 0 at each start.
-        DirectoryTree.delete(Files.createDirectories(data.resolve(id + ".removed")));
+        DirectoryTree.delete(Files.createDirectories(path(id + ".removed")));
         environment.put(
                 "FAULTY_SEED", Integer.toString(ThreadLocalRandom.current().nextInt(1 << 30)));
         environment.put("FAULTY_FULL", fullMark(id).toString());
         environment.put("FAULTY_POWER_OFF", powerOffMark().toString());
-        environment.put("FAULTY_REPORT", data.resolve(id + ".faults").toString());
+        environment.put("FAULTY_REPORT", path(id + ".faults").toString());
         environment.putAll(faults);
-        process(id).start(environment);
+        disk.start(process(id), path(id), environment);
     }
 
     /** Adds a new node, and then removes and stops an old one. */
     void replace(String old, String fresh) throws Exception {
-        create(fresh, "--peers=" + peer(fresh), "--join");
+        create(fresh, "--peers=" + fresh + "=" + address(fresh), "--join");
         start(fresh, Map.of());
         await(fresh + " to start", () -> timesLogged(fresh, "started, with its data") > 0);
-        String address = Objects.requireNonNull(addresses.get(fresh));
-        admin.changeMembership(admin.members().get().withVoter(PeerId.of(fresh), address))
+        admin.changeMembership(admin.members().get().withVoter(PeerId.of(fresh), address(fresh)))
                 .get();
         admin.changeMembership(admin.members().get().without(PeerId.of(old))).get();
-        process(old).kill();
-        members.remove(old);
+        remove(old);
     }
 
     String leader() throws ExecutionException, InterruptedException {
@@ -154,15 +133,13 @@ final class LedgerNodes implements AutoCloseable {
     void awaitCaughtUp(String id) throws Exception {
         long index = client.index();
         await(id + " to catch up", () -> {
-            Smoke.require(process(id).isRunning(), id + " has ended");
+            requireRunning(process(id));
             return applied(id) >= index;
         });
     }
 
-    long timesLogged(String id, String text) throws IOException {
-        return process(id).logLines().stream()
-                .filter(line -> line.contains(text))
-                .count();
+    long timesLogged(String id, String text) {
+        return timesLogged(process(id), text);
     }
 
     /** Requires that all members have the same state at one entry, and that none has found a difference before. */
@@ -175,22 +152,14 @@ final class LedgerNodes implements AutoCloseable {
         for (String id : ids()) {
             await("the digest of " + id, () -> {
                 StateDigest digest = admin.checked(PeerId.of(id), index).get();
-                Smoke.require(digest.problem().isEmpty(), id + " has no digest: " + digest);
+                require(digest.problem().isEmpty(), id + " has no digest: " + digest);
                 digest.value().ifPresent(value -> digests.add(digest));
                 return digest.value().isPresent();
             });
             List<Divergence> found = admin.divergences(PeerId.of(id)).get();
-            Smoke.require(found.isEmpty(), id + " reports " + found);
+            require(found.isEmpty(), id + " reports " + found);
         }
-        Smoke.require(digests.size() == 1, "the states differ at entry " + index + ": " + digests);
-    }
-
-    static void await(String what, Callable<Boolean> condition) throws Exception {
-        long began = System.nanoTime();
-        while (!condition.call()) {
-            Smoke.require(System.nanoTime() - began < TIMEOUT.toNanos(), "waited in vain for " + what);
-            Thread.sleep(10);
-        }
+        require(digests.size() == 1, "the states differ at entry " + index + ": " + digests);
     }
 
     @Override
@@ -198,7 +167,7 @@ final class LedgerNodes implements AutoCloseable {
         try (transport) {
             client.close();
         } finally {
-            new LocalCluster<>(List.copyOf(members.values())).close();
+            super.close();
         }
     }
 }

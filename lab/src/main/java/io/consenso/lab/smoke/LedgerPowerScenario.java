@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
 import java.nio.file.Files;
@@ -68,7 +70,7 @@ final class LedgerPowerScenario implements Smoke.Scenario {
         do {
             try (var nodes = new LedgerNodes(
                     launcher, protocol, Files.createDirectories(data.resolve("from-" + step)), 1_000_000)) {
-                nodes.startAll();
+                nodes.start();
                 // An order that fired would add the steps of its log entry.
                 try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
                     audit.start(0);
@@ -83,7 +85,7 @@ final class LedgerPowerScenario implements Smoke.Scenario {
                 throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
             }
         } while (isEachStep && hasFailed);
-        Smoke.require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
+        require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
         Smoke.print(
                 "  the power failed at %s of %s",
                 isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
@@ -126,7 +128,7 @@ final class LedgerPowerScenario implements Smoke.Scenario {
             restart(step);
             long installed = nodes.timesLogged(FOLLOWER, INSTALLED);
             hasFailed = failsInCatchingUp(System.nanoTime());
-            Smoke.require(hasFailed || nodes.timesLogged(FOLLOWER, INSTALLED) > installed, "no snapshot was installed");
+            require(hasFailed || nodes.timesLogged(FOLLOWER, INSTALLED) > installed, "no snapshot was installed");
             return hasFailed;
         }
 
@@ -169,12 +171,12 @@ final class LedgerPowerScenario implements Smoke.Scenario {
 
         private boolean failsBefore(Callable<Boolean> isDone) throws Exception {
             Process process = nodes.process(FOLLOWER).process();
-            LedgerNodes.await("the end of the procedure", () -> !process.isAlive() || isDone.call());
+            nodes.await("the end of the procedure", () -> !process.isAlive() || isDone.call());
             // Old files are deleted in the background. Those are steps too.
             if (!process.waitFor(1, TimeUnit.SECONDS)) {
                 return false;
             }
-            Smoke.require(process.exitValue() == POWER_FAILED, "the follower has ended with " + process.exitValue());
+            require(process.exitValue() == POWER_FAILED, "the follower has ended with " + process.exitValue());
             return true;
         }
     }

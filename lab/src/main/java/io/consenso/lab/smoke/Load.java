@@ -10,13 +10,13 @@ import redis.clients.jedis.Jedis;
 
 /** Clients that write until they are stopped, and record what they wrote. */
 final class Load implements AutoCloseable {
-    private final SmokeCluster cluster;
+    private final KvCluster cluster;
     private final List<Writer> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicLong writes = new AtomicLong();
 
     /** @param onAcknowledged receives the start time of each acknowledged write, in nanoseconds */
-    Load(SmokeCluster cluster, int clients, LongConsumer onAcknowledged) {
+    Load(KvCluster cluster, int clients, LongConsumer onAcknowledged) {
         this(cluster, cluster.nodes(), clients, onAcknowledged);
     }
 
@@ -24,7 +24,7 @@ final class Load implements AutoCloseable {
      * @param nodes the nodes that the clients use, also those that are not running yet
      * @param onAcknowledged receives the start time of each acknowledged write, in nanoseconds
      */
-    Load(SmokeCluster cluster, List<NodeProcess> nodes, int clients, LongConsumer onAcknowledged) {
+    Load(KvCluster cluster, List<NodeProcess> nodes, int clients, LongConsumer onAcknowledged) {
         this.cluster = cluster;
         for (int i = 0; i < clients; i++) {
             Writer writer = new Writer(i, nodes, onAcknowledged.andThen(began -> writes.incrementAndGet()));

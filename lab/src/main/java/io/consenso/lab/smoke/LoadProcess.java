@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -35,13 +36,13 @@ final class LoadProcess implements AutoCloseable {
     String finish() throws IOException, InterruptedException {
         process.getOutputStream().close();
         String result = answer("the end");
-        Smoke.require(process.waitFor() == 0, "the load has failed");
+        require(process.waitFor() == 0, "the load has failed");
         return result;
     }
 
     private String answer(String to) throws IOException {
         String answer = String.valueOf(answers.readLine());
-        Smoke.require(answer.startsWith("ok"), "the load answers '" + to + "' with " + answer);
+        require(answer.startsWith("ok"), "the load answers '" + to + "' with " + answer);
         return answer.substring(2).strip();
     }
 

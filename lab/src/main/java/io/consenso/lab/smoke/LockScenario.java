@@ -2,16 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.lock.GuardedFile;
 import io.consenso.examples.lock.GuardedFile.Line;
+import io.consenso.examples.lock.LockService;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -21,7 +25,6 @@ import java.util.function.Predicate;
  */
 final class LockScenario implements Smoke.Scenario {
     private static final Duration TURN = Duration.ofMillis(1_500);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Override
     public String name() {
@@ -30,23 +33,28 @@ final class LockScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        try (LockCluster cluster = new LockCluster(protocol, data, TURN)) {
+        try (var cluster = new ProcessCluster<LocalProcess>(data, Duration.ofSeconds(60), Duration.ofMillis(5))) {
+            for (String id : ProcessCluster.FOUNDERS) {
+                Map<String, InetSocketAddress> peers = HostPort.parsePeers(cluster.linkedPeers(id));
+                var own = InetSocketAddress.createUnresolved(ProcessCluster.LOOPBACK, cluster.port(id));
+                cluster.add(LockService.process(id, peers, own, data, protocol, TURN));
+            }
             cluster.start();
             await(cluster, "the first holder", line -> true, 0);
             kill(cluster);
             pause(cluster);
             disconnect(cluster);
-            cluster.stop();
-            List<Line> lines = cluster.file().lines();
+            cluster.stopOrKill();
+            List<Line> lines = file(cluster).lines();
             requireOneWriter(lines);
             long tokens = lines.stream().mapToLong(Line::token).distinct().count();
             Smoke.print(
                     "  %,d lines under %d tokens, never two writers; %d late writes refused",
-                    lines.size(), tokens, cluster.refused());
+                    lines.size(), tokens, refused(cluster));
         }
     }
 
-    private static void kill(LockCluster cluster) throws IOException, InterruptedException {
+    private static void kill(ProcessCluster<?> cluster) throws IOException, InterruptedException {
         Line holder = awaitNewHolder(cluster);
         long began = System.nanoTime();
         cluster.process(holder.writer()).kill();
@@ -56,13 +64,13 @@ final class LockScenario implements Smoke.Scenario {
         awaitReturn(cluster, holder, next);
     }
 
-    private static void pause(LockCluster cluster) throws IOException, InterruptedException {
-        long refused = cluster.refused();
+    private static void pause(ProcessCluster<?> cluster) throws IOException, InterruptedException {
+        long refused = refused(cluster);
         Line holder = awaitNewHolder(cluster);
         LocalProcess process = cluster.process(holder.writer());
         long began = System.nanoTime();
         process.signal("-STOP");
-        while (!cluster.file().isFree()) {
+        while (!file(cluster).isFree()) {
             // The process was paused during a write and would block the others.
             process.signal("-CONT");
             TimeUnit.MILLISECONDS.sleep(1);
@@ -71,18 +79,12 @@ final class LockScenario implements Smoke.Scenario {
         Line next = awaitOtherHolder(cluster, holder);
         print("paused", holder, next, began);
         process.signal("-CONT");
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (cluster.refused() == refused) {
-            if (System.nanoTime() > deadline) {
-                throw new IllegalStateException(holder.writer() + " continued and no write was refused");
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+        cluster.await("a refused write of " + holder.writer(), () -> refused(cluster) > refused);
         Smoke.print("  resumed %s: the file refused its token %d", holder.writer(), holder.token());
         awaitReturn(cluster, holder, next);
     }
 
-    private static void disconnect(LockCluster cluster) throws IOException, InterruptedException {
+    private static void disconnect(ProcessCluster<?> cluster) throws IOException, InterruptedException {
         Line holder = awaitNewHolder(cluster);
         long began = System.nanoTime();
         cluster.disconnect(holder.writer());
@@ -104,8 +106,8 @@ final class LockScenario implements Smoke.Scenario {
     }
 
     /** Waits for a process that has just got the lock. */
-    private static Line awaitNewHolder(LockCluster cluster) throws IOException, InterruptedException {
-        List<Line> lines = cluster.file().lines();
+    private static Line awaitNewHolder(ProcessCluster<?> cluster) throws IOException, InterruptedException {
+        List<Line> lines = file(cluster).lines();
         return await(
                 cluster,
                 "a new holder",
@@ -113,30 +115,31 @@ final class LockScenario implements Smoke.Scenario {
                 lines.get(lines.size() - 1).token());
     }
 
-    private static Line awaitOtherHolder(LockCluster cluster, Line before) throws IOException, InterruptedException {
+    private static Line awaitOtherHolder(ProcessCluster<?> cluster, Line before) throws IOException, InterruptedException {
         return await(cluster, "another holder", line -> !line.writer().equals(before.writer()), before.token());
     }
 
-    private static void awaitReturn(LockCluster cluster, Line holder, Line next)
+    private static void awaitReturn(ProcessCluster<?> cluster, Line holder, Line next)
             throws IOException, InterruptedException {
         String id = holder.writer();
         await(cluster, id + " to get the lock again", line -> line.writer().equals(id), next.token());
     }
 
     /** Waits for a line with a higher token that fulfils the condition. */
-    private static Line await(LockCluster cluster, String what, Predicate<Line> condition, long token)
+    private static Line await(ProcessCluster<?> cluster, String what, Predicate<Line> condition, long token)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() < deadline) {
-            Optional<Line> found = cluster.file().lines().stream()
-                    .filter(line -> line.token() > token && condition.test(line))
-                    .findFirst();
-            if (found.isPresent()) {
-                return found.get();
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
-        throw new IllegalStateException("after " + TIMEOUT.toSeconds() + " s still waiting for " + what);
+        return cluster.find(what, () -> file(cluster).lines().stream()
+                .filter(line -> line.token() > token && condition.test(line))
+                .findFirst());
+    }
+
+    private static GuardedFile file(ProcessCluster<?> cluster) {
+        return new GuardedFile(cluster.path(LockService.FILE));
+    }
+
+    /** Returns how many writes the file refused. */
+    private static long refused(ProcessCluster<?> cluster) {
+        return cluster.processes().stream().mapToLong(node -> ProcessCluster.timesLogged(node, "REFUSED")).sum();
     }
 
     /** Throws {@link IllegalStateException} unless tokens only increase and each token has one writer. */

@@ -20,7 +20,7 @@ final class LostMajorityScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, List.of("--snapshot-entries", "500"))) {
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, List.of("--snapshot-entries", "500"))) {
             cluster.start();
             Load load = new Load(cluster, WRITERS, began -> {});
             try (load) {
@@ -30,7 +30,7 @@ final class LostMajorityScenario implements Smoke.Scenario {
             cluster.recover(launcher, cluster.nodes().get(2));
             cluster.awaitLeader();
             load.check(100);
-            cluster.add(cluster.startNew("d"));
+            cluster.addMember(cluster.startNew("d"));
             Smoke.print("  one node continued, and another one joined; both at %s", cluster.awaitSameDigest());
         }
     }

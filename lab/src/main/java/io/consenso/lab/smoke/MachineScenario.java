@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
 import io.consenso.lab.process.HostsFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -61,13 +60,9 @@ final class MachineScenario implements Smoke.Scenario {
                 List.of(launcher.resolveSibling("../lab/run").toString(), BackedUpNode.class.getName(), "node");
         List<String> flags =
                 List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES), "--free-bytes-min=0");
-        try (SmokeCluster cluster = SmokeCluster.withHostNames(command, protocol, data, flags)) {
+        try (KvCluster cluster = KvCluster.withHostNames(command, protocol, data, flags)) {
             for (NodeProcess node : cluster.nodes()) {
-                Map<String, String> environment =
-                        new HashMap<>(disk.under(Files.createDirectory(data.resolve(node.id()))));
-                environment.put("FAULTY_FULL", full(data, node).toString());
-                environment.put("FAULTY_SPACE", Long.toString(FREE_BYTES));
-                node.start(environment);
+                disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", Long.toString(FREE_BYTES)));
             }
             write(cluster.awaitLeader(), KEYS);
             Pauses pauses = new Pauses();
@@ -108,7 +103,7 @@ final class MachineScenario implements Smoke.Scenario {
      * A backup has already released the file lock of the running process, so only its socket excludes the second
      * process.
      */
-    private static void startSecondProcess(SmokeCluster cluster) throws Exception {
+    private static void startSecondProcess(KvCluster cluster) throws Exception {
         NodeProcess node = cluster.nodes().get(0);
         cluster.await("a backup of " + node.id(), () -> backups(node) > 0);
         NodeProcess second = cluster.secondProcess(node);
@@ -119,18 +114,18 @@ final class MachineScenario implements Smoke.Scenario {
             second.kill();
         }
         require(
-                count(second, "another process has it open and listens") > 0,
+                second.timesLogged("another process has it open and listens") > 0,
                 "the second process ended for another reason: " + second.logLines());
         Smoke.print("  a second process on the directory of %s was refused", node.id());
     }
 
     /** Fills the disk for a while. Returns the index of the node's newest snapshot, which does not change meanwhile. */
-    private static long fillDisk(SmokeCluster cluster, NodeProcess node, Path data) throws Exception {
+    private static long fillDisk(KvCluster cluster, NodeProcess node, Path data) throws Exception {
         Files.createFile(full(data, node));
         write(node, KEYS_PER_SNAPSHOT);
         cluster.await(
                 "a snapshot that does not fit on the disk",
-                () -> count(node, "not enough disk space for snapshot") > 0);
+                () -> node.timesLogged("not enough disk space for snapshot") > 0);
         long snapshot = node.number("snapshot_index");
         TimeUnit.SECONDS.sleep(FULL_SECONDS);
         require(node.number("snapshot_index") == snapshot, node.id() + " took a snapshot on a full disk");
@@ -140,7 +135,7 @@ final class MachineScenario implements Smoke.Scenario {
     }
 
     /** The last node opens no connections, so it does not look up names. */
-    private void hangNameServer(SmokeCluster cluster) throws Exception {
+    private void hangNameServer(KvCluster cluster) throws Exception {
         List<HostsFile> asked =
                 cluster.nodes().subList(0, 2).stream().map(cluster::hostsFile).toList();
         for (HostsFile file : asked) {
@@ -162,9 +157,9 @@ final class MachineScenario implements Smoke.Scenario {
         Smoke.print("  lookups hung for %d s, in which all connections were cut %d times", hangSeconds, cuts);
     }
 
-    private static void checkNodes(SmokeCluster cluster) {
+    private static void checkNodes(KvCluster cluster) {
+        cluster.requireRunning();
         for (NodeProcess node : cluster.nodes()) {
-            require(node.isRunning(), node.id() + " has ended");
             require(backups(node) >= 10, "only " + backups(node) + " backups of " + node.id());
         }
         Smoke.print(
@@ -173,21 +168,7 @@ final class MachineScenario implements Smoke.Scenario {
     }
 
     private static long backups(NodeProcess node) {
-        return count(node, BackedUpNode.DONE);
-    }
-
-    private static long count(NodeProcess node, String text) {
-        try {
-            return node.logLines().stream().filter(line -> line.contains(text)).count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
+        return node.timesLogged(BackedUpNode.DONE);
     }
 
     private static void checkPause(Pauses pauses, String when) {

@@ -3,7 +3,7 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.Protocol;
-import io.consenso.lab.smoke.SmokeCluster.NewNode;
+import io.consenso.lab.smoke.KvCluster.NewNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class MembersScenario implements Smoke.Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, List.of("--snapshot-entries", "2000"))) {
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, List.of("--snapshot-entries", "2000"))) {
             cluster.start();
             List<NewNode> added = new ArrayList<>();
             for (String id : List.of("d", "e", "f", "g", "h")) {
@@ -36,14 +36,14 @@ final class MembersScenario implements Smoke.Scenario {
                 cluster.wipe(cluster.nodes().get(0));
                 print("the disk of a founder replaced by an empty one", pauses);
                 for (NewNode next : added.subList(0, 3)) {
-                    cluster.add(next);
-                    cluster.remove(cluster.nodes().get(0));
+                    cluster.addMember(next);
+                    cluster.removeMember(cluster.nodes().get(0));
                 }
                 print("all three nodes replaced", pauses);
-                cluster.add(added.get(3));
-                cluster.add(added.get(4));
-                cluster.remove(added.get(0).node());
-                cluster.remove(added.get(1).node());
+                cluster.addMember(added.get(3));
+                cluster.addMember(added.get(4));
+                cluster.removeMember(added.get(0).node());
+                cluster.removeMember(added.get(1).node());
                 print("from three nodes to five and back", pauses);
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
                     cluster.move(node);

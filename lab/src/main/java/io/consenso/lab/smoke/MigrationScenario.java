@@ -36,7 +36,7 @@ final class MigrationScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Builds builds = Builds.of("0.1", launcher);
-        try (SmokeCluster cluster = builds.cluster(protocol, data)) {
+        try (KvCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
             AtomicLong acknowledged = new AtomicLong();
             Load load = new Load(cluster, WRITERS, began -> acknowledged.incrementAndGet());
@@ -61,7 +61,7 @@ final class MigrationScenario implements Smoke.Scenario {
         return snapshot > 0 && node.number("applied_index") > snapshot;
     }
 
-    private static void replaceAll(SmokeCluster cluster, Builds builds) throws IOException, InterruptedException {
+    private static void replaceAll(KvCluster cluster, Builds builds) throws IOException, InterruptedException {
         cluster.nodes().forEach(node -> node.process().destroyForcibly());
         for (NodeProcess node : cluster.nodes()) {
             node.kill();
@@ -69,7 +69,7 @@ final class MigrationScenario implements Smoke.Scenario {
         }
     }
 
-    private static void replaceEach(SmokeCluster cluster, Builds builds, AtomicLong acknowledged) throws Exception {
+    private static void replaceEach(KvCluster cluster, Builds builds, AtomicLong acknowledged) throws Exception {
         NodeProcess last = cluster.nodes().get(cluster.nodes().size() - 1);
         for (NodeProcess node : cluster.nodes()) {
             node.stop();
@@ -91,7 +91,7 @@ final class MigrationScenario implements Smoke.Scenario {
         }
     }
 
-    private static void awaitWrites(SmokeCluster cluster, AtomicLong acknowledged) throws InterruptedException {
+    private static void awaitWrites(KvCluster cluster, AtomicLong acknowledged) throws InterruptedException {
         long goal = acknowledged.get() + WRITES_PER_STEP;
         cluster.await(WRITES_PER_STEP + " further writes", () -> acknowledged.get() >= goal);
     }

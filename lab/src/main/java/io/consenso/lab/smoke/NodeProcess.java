@@ -3,8 +3,7 @@
 package io.consenso.lab.smoke;
 
 import io.consenso.examples.LocalProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.consenso.lab.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -47,11 +46,7 @@ final class NodeProcess extends LocalProcess {
 
     /** Returns how many lines of the log contain the text. */
     long timesLogged(String text) {
-        try {
-            return logLines().stream().filter(line -> line.contains(text)).count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ProcessCluster.timesLogged(this, text);
     }
 
     /** Returns a numeric field of INFO, or -1 if it is missing. */

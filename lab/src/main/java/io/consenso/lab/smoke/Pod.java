@@ -5,6 +5,7 @@ package io.consenso.lab.smoke;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -33,7 +34,7 @@ final class Pod extends LocalProcess {
     }
 
     boolean listens() {
-        requireRunning();
+        ProcessCluster.requireRunning(this);
         try (Socket socket = connect(peers)) {
             return socket.isConnected();
         } catch (IOException e) {
@@ -43,7 +44,7 @@ final class Pod extends LocalProcess {
 
     /** Returns the whole answer to {@code /ready}, or why there is none. */
     String readiness() {
-        requireRunning();
+        ProcessCluster.requireRunning(this);
         try (Socket socket = connect(http)) {
             socket.getOutputStream().write("GET /ready HTTP/1.0\r\n\r\n".getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
@@ -54,10 +55,6 @@ final class Pod extends LocalProcess {
 
     boolean isReady() {
         return readiness().startsWith("HTTP/1.1 200");
-    }
-
-    private void requireRunning() {
-        Smoke.require(isRunning(), id() + " has ended; see " + log());
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {
@@ -79,9 +76,5 @@ final class Pod extends LocalProcess {
                 .filter(Matcher::find)
                 .mapToLong(line -> Long.parseLong(line.group(1)))
                 .reduce(0, (earlier, later) -> later);
-    }
-
-    long timesLogged(String text) throws IOException {
-        return logLines().stream().filter(line -> line.contains(text)).count();
     }
 }

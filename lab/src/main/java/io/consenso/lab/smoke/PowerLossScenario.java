@@ -6,7 +6,6 @@ import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import redis.clients.jedis.Jedis;
@@ -30,8 +29,8 @@ final class PowerLossScenario implements Smoke.Scenario {
         for (int round = 1; round <= ROUNDS; round++) {
             Path directory =
                     Files.createDirectory(data.resolve("round-" + round)).toRealPath();
-            try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, directory, List.of())) {
-                losePower(cluster, disk, directory, round * 100);
+            try (KvCluster cluster = new KvCluster(launcher, protocol, directory, List.of())) {
+                losePower(cluster, disk, round * 100);
                 cluster.start();
                 cluster.awaitSameDigest();
                 try (Jedis jedis = cluster.awaitLeader().connect()) {
@@ -48,16 +47,12 @@ final class PowerLossScenario implements Smoke.Scenario {
     }
 
     /** Each node has its own seed, so each loses different unsynced data. */
-    private static void losePower(SmokeCluster cluster, FaultyDisk disk, Path directory, int firstSeed)
+    private static void losePower(KvCluster cluster, FaultyDisk disk, int firstSeed)
             throws Exception {
-        Path powerOff = directory.resolve("power-off");
+        Path powerOff = cluster.path("power-off");
         int seed = firstSeed;
         for (NodeProcess node : cluster.nodes()) {
-            Path own = Files.createDirectory(directory.resolve(node.id()));
-            Map<String, String> environment = new HashMap<>(disk.under(own));
-            environment.put("FAULTY_SEED", Integer.toString(seed++));
-            environment.put("FAULTY_POWER_OFF", powerOff.toString());
-            node.start(environment);
+            disk.start(node, cluster.path(node.id()), Map.of("FAULTY_SEED", Integer.toString(seed++), "FAULTY_POWER_OFF", powerOff.toString()));
         }
         try (Jedis jedis = cluster.awaitLeader().connect()) {
             for (int i = 0; i < WRITES; i++) {

@@ -2,10 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
-import static io.consenso.lab.smoke.Smoke.require;
+import static io.consenso.lab.Checks.require;
 
 import io.consenso.examples.Protocol;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ final class RecoveryScenario implements Smoke.Scenario {
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         List<String> flags =
                 List.of("--snapshot-entries", "100", "--trailing-entries", Integer.toString(TRAILING_ENTRIES));
-        try (SmokeCluster cluster = new SmokeCluster(launcher, protocol, data, flags)) {
+        try (KvCluster cluster = new KvCluster(launcher, protocol, data, flags)) {
             cluster.start();
             missSnapshots(cluster);
             restart(cluster);
@@ -45,7 +44,7 @@ final class RecoveryScenario implements Smoke.Scenario {
         }
     }
 
-    private static void missSnapshots(SmokeCluster cluster) throws Exception {
+    private static void missSnapshots(KvCluster cluster) throws Exception {
         NodeProcess absent = cluster.nodes().get(2);
         List<NodeProcess> present = cluster.nodes().subList(0, 2);
         write(present, 1_000);
@@ -65,13 +64,13 @@ final class RecoveryScenario implements Smoke.Scenario {
         began = System.nanoTime();
         absent.start();
         String digest = cluster.awaitSameDigest();
-        require(mentions(absent, "snapshot installed"), absent.id() + " did not recover by a snapshot");
+        require(absent.timesLogged("snapshot installed") > 0, absent.id() + " did not recover by a snapshot");
         Smoke.print(
                 "  %s was at index %d and recovered by a snapshot in %.1f s; all nodes at %s",
                 absent.id(), left, (System.nanoTime() - began) / 1e9, digest);
     }
 
-    private static void restart(SmokeCluster cluster) throws Exception {
+    private static void restart(KvCluster cluster) throws Exception {
         NodeProcess node = cluster.nodes().get(0);
         do {
             write(List.of(node), 10);
@@ -84,15 +83,11 @@ final class RecoveryScenario implements Smoke.Scenario {
         cluster.awaitCaughtUp(node);
         String digest = cluster.awaitSameDigest();
         require(
-                mentions(node, "restored snapshot at index " + snapshot),
+                node.timesLogged("restored snapshot at index " + snapshot) > 0,
                 node.id() + " did not restore its checkpoint");
         Smoke.print(
                 "  %s replayed its checkpoint of index %d and the log in %.1f s; all nodes at %s",
                 node.id(), snapshot, (System.nanoTime() - began) / 1e9, digest);
-    }
-
-    private static boolean mentions(NodeProcess node, String text) throws IOException {
-        return node.logLines().stream().anyMatch(line -> line.contains(text));
     }
 
     private static void write(List<NodeProcess> nodes, int count) throws Exception {

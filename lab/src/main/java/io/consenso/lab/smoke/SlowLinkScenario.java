@@ -24,7 +24,7 @@ final class SlowLinkScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         List<String> flags = List.of("--snapshot-entries", "20", "--trailing-entries", "5");
-        try (SmokeCluster cluster = SmokeCluster.withSlowLink(launcher, protocol, data, flags, BYTES_PER_SECOND)) {
+        try (KvCluster cluster = KvCluster.withSlowLink(launcher, protocol, data, flags, BYTES_PER_SECOND)) {
             cluster.start();
             NodeProcess absent = cluster.nodes().get(2);
             cluster.awaitCaughtUp(absent);
@@ -45,7 +45,7 @@ final class SlowLinkScenario implements Smoke.Scenario {
             if (epochAfter != epoch) {
                 throw new IllegalStateException("the leader of epoch " + epoch + " was lost, now " + epochAfter);
             }
-            if (absent.logLines().stream().noneMatch(line -> line.contains("snapshot installed"))) {
+            if (absent.timesLogged("snapshot installed") == 0) {
                 throw new IllegalStateException(absent.id() + " did not recover by a snapshot");
             }
             cluster.stop();

@@ -34,7 +34,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
         Path data = temporary.toRealPath();
         List<Path> directories = Stream.of("a", "b", "c").map(data::resolve).toList();
         try (SmallVolumes volumes = SmallVolumes.mount(VOLUME_BYTES, directories);
-                SmokeCluster cluster = SmokeCluster.withBuilds(
+                KvCluster cluster = new KvCluster(
                         volumes.inside(launcher.toAbsolutePath().toString(), "node"), protocol, data, List.of())) {
             cluster.start();
             write(cluster, 0, VALUES);
@@ -64,7 +64,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
     }
 
     /** Repeats a write while it is refused, as long as the cluster waits for anything. */
-    private static void write(SmokeCluster cluster, int from, int to) throws InterruptedException {
+    private static void write(KvCluster cluster, int from, int to) throws InterruptedException {
         int[] next = {from};
         while (next[0] < to) {
             int first = next[0];

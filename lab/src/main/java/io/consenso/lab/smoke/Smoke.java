@@ -168,12 +168,6 @@ public final class Smoke implements Callable<Integer> {
         }
     }
 
-    static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalStateException(otherwise);
-        }
-    }
-
     static void print(String format, Object... args) {
         System.out.printf(java.util.Locale.ROOT, format + "%n", args);
     }

@@ -46,7 +46,7 @@ final class UpgradeScenario implements Smoke.Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Builds builds = Builds.of(release, launcher);
-        try (SmokeCluster cluster = builds.cluster(protocol, data)) {
+        try (KvCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
             try (Jedis jedis = cluster.awaitLeader().connect()) {
                 jedis.set("text", TEXT);
@@ -73,7 +73,7 @@ final class UpgradeScenario implements Smoke.Scenario {
 
     /** The steps, in their order. */
     private final class Upgrade {
-        private final SmokeCluster cluster;
+        private final KvCluster cluster;
         private final Builds builds;
         private final Path data;
         private final NodeProcess a;
@@ -83,7 +83,7 @@ final class UpgradeScenario implements Smoke.Scenario {
         /** The current build with all that 0.2 lacks: a format of the library, and a version of commands. */
         private final Map<String, String> upgraded;
 
-        Upgrade(SmokeCluster cluster, Builds builds, Path data) {
+        Upgrade(KvCluster cluster, Builds builds, Path data) {
             this.cluster = cluster;
             this.builds = builds;
             this.data = data;

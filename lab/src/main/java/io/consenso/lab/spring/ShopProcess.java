@@ -31,12 +31,12 @@ final class ShopProcess extends LocalProcess {
     /** The status is 0 if there was no answer. */
     record Answer(int status, String body) {}
 
-    ShopProcess(String id, Path jar, Path directory, List<String> properties) {
-        this(id, jar, directory, properties, LocalCluster.freePorts(1).get(0));
+    ShopProcess(String id, Path jar, Path log, List<String> properties) {
+        this(id, jar, log, properties, LocalCluster.freePorts(1).get(0));
     }
 
-    private ShopProcess(String id, Path jar, Path directory, List<String> properties, int port) {
-        super(id, command(jar, port, properties), directory.resolve(id + ".log"));
+    private ShopProcess(String id, Path jar, Path log, List<String> properties, int port) {
+        super(id, command(jar, port, properties), log);
         this.port = port;
     }
 

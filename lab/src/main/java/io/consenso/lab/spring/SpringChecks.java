@@ -2,19 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.spring;
 
-import static java.util.Objects.requireNonNull;
+import static io.consenso.lab.Checks.require;
 
 import io.consenso.lab.spring.ShopProcess.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Checks the jar of the guide from outside, through its logs and its web server. Prints PASS or FAIL for each check, and
@@ -23,7 +21,6 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class SpringChecks {
     private static final String JOB = "report";
     private static final String LOCKED = "export";
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int EXIT_AFTER_SIGTERM = 143;
 
     private final String title;
@@ -69,8 +66,8 @@ public final class SpringChecks {
         return check("three processes in local mode are caught with job and lock at once", () -> {
             shops.startLocalOnes();
             awaitReady();
-            await("an overlap of the job", () -> Run.overlap(shops.runs(JOB)).isPresent());
-            await("an overlap under the lock", () -> {
+            shops.await("an overlap of the job", () -> Run.overlap(shops.runs(JOB)).isPresent());
+            shops.await("an overlap under the lock", () -> {
                 exportInAll();
                 return Run.overlap(shops.runs(LOCKED)).isPresent();
             });
@@ -103,12 +100,12 @@ public final class SpringChecks {
     /** Orders from each process, and reads from all. */
     private void order() throws Exception {
         awaitReady();
-        for (ShopProcess process : shops.all()) {
+        for (ShopProcess process : shops.processes()) {
             order(process);
         }
-        Answer refused = shops.all().get(0).send("POST", "/orders?count=5000").join();
+        Answer refused = shops.processes().get(0).send("POST", "/orders?count=5000").join();
         require(refused.status() == 409, "an order beyond the stock got " + refused);
-        for (ShopProcess process : shops.all()) {
+        for (ShopProcess process : shops.processes()) {
             requireStock(process, process.get("/stock"));
         }
     }
@@ -126,12 +123,12 @@ public final class SpringChecks {
     private void export() throws IOException {
         int before = shops.runs(LOCKED).size();
         exportInAll();
-        require(shops.runs(LOCKED).size() == before + shops.all().size(), "an export is not in the logs");
+        require(shops.runs(LOCKED).size() == before + shops.processes().size(), "an export is not in the logs");
         requireNoOverlap(LOCKED);
     }
 
     private void exportInAll() {
-        List<CompletableFuture<Answer>> answers = shops.all().stream()
+        List<CompletableFuture<Answer>> answers = shops.processes().stream()
                 .map(process -> process.send("POST", "/export"))
                 .toList();
         answers.forEach(answer -> require(answer.join().status() == 200, "an export got " + answer.join()));
@@ -146,16 +143,16 @@ public final class SpringChecks {
 
     private void cutOff() throws Exception {
         ShopProcess runner = pauseInTheJob();
-        shops.cutOff(runner);
+        shops.disconnect(runner.id());
         runner.signal("-CONT");
         Instant cut = Instant.now();
-        await(runner.id() + " to be not ready", () -> runner.probe("readiness") == 503);
+        shops.await(runner.id() + " to be not ready", () -> runner.probe("readiness") == 503);
         require(runner.probe("liveness") == 200, runner.id() + " is not live");
         awaitJobBeside(runner);
         Answer answer = runner.get("/stock");
         require(answer.status() == 503, "a read without a majority got " + answer);
         require(!hasBegunSince(cut, runner), runner.id() + " began the job while it was cut off");
-        shops.heal();
+        shops.reconnect();
         order();
     }
 
@@ -171,7 +168,7 @@ public final class SpringChecks {
         ShopProcess client = shops.startClient();
         order();
         export();
-        await("the job in the client", () -> client.runs(JOB).stream().anyMatch(Run::hasEnded));
+        shops.await("the job in the client", () -> client.runs(JOB).stream().anyMatch(Run::hasEnded));
         terminate(client);
     }
 
@@ -187,13 +184,13 @@ public final class SpringChecks {
                 .filter(member -> !others.contains(member))
                 .findFirst()
                 .orElseThrow();
-        shops.cut(others.get(0), others.get(1));
+        shops.disconnect(others.get(0).id(), others.get(1).id());
         double epoch = leader.metric("epoch");
         terminate(leader);
-        await("a new epoch", () -> others.stream().anyMatch(member -> member.metric("epoch") > epoch));
-        shops.heal();
+        shops.await("a new epoch", () -> others.stream().anyMatch(member -> member.metric("epoch") > epoch));
+        shops.reconnect();
         for (ShopProcess member : others) {
-            await(member.id() + " to be ready", () -> member.probe("readiness") == 200);
+            shops.await(member.id() + " to be ready", () -> member.probe("readiness") == 200);
             order(member);
         }
         for (ShopProcess member : others) {
@@ -203,7 +200,7 @@ public final class SpringChecks {
 
     private static void terminate(ShopProcess process) throws InterruptedException {
         process.terminate();
-        require(process.process().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), process.id() + " does not end");
+        require(process.process().waitFor(Shops.TIMEOUT.toSeconds(), TimeUnit.SECONDS), process.id() + " does not end");
         int exit = process.process().exitValue();
         require(exit == EXIT_AFTER_SIGTERM, process.id() + " ended with " + exit);
     }
@@ -211,21 +208,18 @@ public final class SpringChecks {
     /** Returns a process that is paused between the begin and the end of the job. */
     private ShopProcess pauseInTheJob() throws Exception {
         Instant since = Instant.now();
-        AtomicReference<ShopProcess> paused = new AtomicReference<>();
-        await("a run of the job", () -> {
+        return shops.find("a run of the job", () -> {
             for (ShopProcess member : shops.members()) {
                 if (isInTheJob(member, since)) {
                     member.signal("-STOP");
                     if (isInTheJob(member, since)) {
-                        paused.set(member);
-                        return true;
+                        return Optional.of(member);
                     }
                     member.signal("-CONT");
                 }
             }
-            return false;
+            return Optional.empty();
         });
-        return requireNonNull(paused.get());
     }
 
     private static boolean isInTheJob(ShopProcess process, Instant since) throws IOException {
@@ -240,7 +234,7 @@ public final class SpringChecks {
         List<Run> own = runner.runs(JOB);
         Run interrupted = own.get(own.size() - 1);
         require(interrupted.lockedUntil().isBefore(Instant.MAX), "ShedLock has not logged the lock time");
-        await(
+        shops.await(
                 "the job in another process",
                 () -> shops.runs(JOB).stream()
                         .anyMatch(run -> !run.process().equals(runner.id())
@@ -253,27 +247,11 @@ public final class SpringChecks {
     }
 
     private void awaitReady() throws Exception {
-        for (ShopProcess process : shops.all()) {
-            await(process.id() + " to be ready", () -> {
-                for (ShopProcess each : shops.all()) {
-                    require(each.isRunning(), each.id() + " has ended");
-                }
+        for (ShopProcess process : shops.processes()) {
+            shops.await(process.id() + " to be ready", () -> {
+                shops.requireRunning();
                 return process.probe("readiness") == 200;
             });
-        }
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.call()) {
-            require(System.nanoTime() - deadline < 0, "still waiting for " + what);
-            TimeUnit.MILLISECONDS.sleep(200);
-        }
-    }
-
-    private static void require(boolean holds, String problem) {
-        if (!holds) {
-            throw new IllegalStateException(problem);
         }
     }
 }

@@ -28,7 +28,7 @@ class BenchClusterTest {
             for (int member = 0; member < BenchGroup.SIZE; member++) {
                 assertThat(cluster.node(member).isRunning()).isTrue();
             }
-            cluster.stop();
+            cluster.stopOrKill();
         }
     }
 }

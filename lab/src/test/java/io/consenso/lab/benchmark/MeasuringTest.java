@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +46,21 @@ class MeasuringTest {
         assertThat(command).containsSequence("-cp", classes + File.pathSeparator + "old.jar");
         assertThat(classes.resolve("io/consenso/lab/benchmark/GroupsRun.class")).exists();
         assertThat(classes.resolve("io/consenso/runtime")).doesNotExist();
+    }
+
+    /** The lab of a released build lacks the newer packages. */
+    @Test
+    void anotherBuildGetsEveryPackageThatTheBenchmarkUses(@TempDir Path directory) throws IOException {
+        new Builds("old=old.jar", "").command("consenso-raft@old", SystemRun.class, List.of(), directory);
+        Path classes = directory.resolve("classes");
+        Pattern used = Pattern.compile("io/consenso/lab/[a-z]+/");
+        try (Stream<Path> files = Files.walk(classes)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                used.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .forEach(name -> assertThat(classes.resolve(name.group())).as("used by %s", file).isNotEmptyDirectory());
+            }
+        }
     }
 
     @Test

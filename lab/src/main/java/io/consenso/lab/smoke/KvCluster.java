@@ -8,7 +8,7 @@ import io.consenso.examples.LocalCluster;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Scripts;
 import io.consenso.lab.process.HostsFile;
-import io.consenso.lab.process.SlowLink;
+import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,134 +22,91 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Three nodes on free ports of this machine. */
-final class SmokeCluster implements AutoCloseable {
+/** Nodes of the key-value store: three at first, and those that join later. */
+final class KvCluster extends ProcessCluster<NodeProcess> {
     /** Stands for the id of each node in a flag. */
     static final String ID = "{id}";
 
-    private static final List<String> IDS = List.of("a", "b", "c");
-    private static final String LOOPBACK = "127.0.0.1";
-
-    /** The processes live for seconds, so the optimizing compiler would only take CPU time. */
-    static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private final LocalCluster<NodeProcess> cluster;
-
     /** The nodes that are members of the group. */
-    private final List<NodeProcess> members;
+    private final List<NodeProcess> members = new CopyOnWriteArrayList<>();
 
-    /** The processes that were started after the others. */
-    private final List<NodeProcess> added = new ArrayList<>();
-
-    private final String peers;
-    private final List<String> launcher;
-    private final List<String> flags;
-    private final Path data;
-    private final Map<String, SlowLink> links;
     private final Map<String, HostsFile> hosts;
+    private final List<String> launcher;
+    private final Protocol protocol;
+    private final List<String> flags;
+    private final String peers;
 
-    SmokeCluster(Path launcher, Protocol protocol, Path data, List<String> flags) throws IOException {
-        this(words(launcher), protocol, data, flags, LocalCluster.freePorts(2 * IDS.size()), Map.of(), Map.of());
+    KvCluster(Path launcher, Protocol protocol, Path data, List<String> flags) {
+        this(words(launcher), protocol, data, flags);
     }
 
-    /**
-     * Creates a cluster whose nodes can run several builds.
-     *
-     * @param launcher the command that starts a node, without its options
-     */
-    static SmokeCluster withBuilds(List<String> launcher, Protocol protocol, Path data, List<String> flags)
-            throws IOException {
-        List<Integer> ports = LocalCluster.freePorts(2 * IDS.size());
-        return new SmokeCluster(launcher, protocol, data, flags, ports, Map.of(), Map.of());
+    /** @param launcher the command that starts a node, without its options */
+    KvCluster(List<String> launcher, Protocol protocol, Path data, List<String> flags) {
+        this(launcher, protocol, data, flags, Map.of(), KvCluster::address);
     }
 
     /** Creates a cluster whose last node is connected to the others by a link with this rate. */
-    static SmokeCluster withSlowLink(
-            Path launcher, Protocol protocol, Path data, List<String> flags, long bytesPerSecond) throws IOException {
-        List<Integer> ports = LocalCluster.freePorts(2 * IDS.size());
+    static KvCluster withSlowLink(Path launcher, Protocol protocol, Path data, List<String> flags, long bytesPerSecond) {
         // The node with the smaller id connects, so all connections of the last one go through the port that the others
         // know.
-        SlowLink link = new SlowLink(ports.get(IDS.size() - 1), bytesPerSecond);
-        Map<String, SlowLink> links = Map.of(IDS.get(IDS.size() - 1), link);
-        return new SmokeCluster(words(launcher), protocol, data, flags, ports, links, Map.of());
+        BiFunction<KvCluster, String, String> address =
+                (cluster, id) -> LOOPBACK + ":" + (id.equals("c") ? cluster.link(id, bytesPerSecond) : cluster.port(id));
+        return new KvCluster(words(launcher), protocol, data, flags, Map.of(), address);
     }
 
-    /**
-     * Creates a cluster whose nodes use host names, and whose connections can be cut.
-     *
-     * @param launcher the command that starts a node, without its options
-     */
-    static SmokeCluster withHostNames(List<String> launcher, Protocol protocol, Path data, List<String> flags)
+    /** Creates a cluster whose nodes use host names, and whose connections can be cut. */
+    static KvCluster withHostNames(List<String> launcher, Protocol protocol, Path data, List<String> flags)
             throws IOException {
-        List<Integer> ports = LocalCluster.freePorts(2 * IDS.size());
-        Map<String, SlowLink> links = new HashMap<>();
+        String names = FOUNDERS.stream().map(id -> LOOPBACK + " " + id + ".smoke\n").collect(Collectors.joining());
         Map<String, HostsFile> hosts = new HashMap<>();
-        String names =
-                IDS.stream().map(id -> LOOPBACK + " " + hostName(id) + "\n").collect(Collectors.joining());
-        for (int i = 0; i < IDS.size(); i++) {
-            String id = IDS.get(i);
-            links.put(id, new SlowLink(ports.get(i), Long.MAX_VALUE));
+        for (String id : FOUNDERS) {
             hosts.put(id, new HostsFile(data.resolve(id + ".hosts"), names));
         }
-        return new SmokeCluster(launcher, protocol, data, flags, ports, links, hosts);
+        return new KvCluster(
+                launcher, protocol, data, flags, hosts, (cluster, id) -> id + ".smoke:" + cluster.link(id, Long.MAX_VALUE));
     }
 
-    private SmokeCluster(
+    /** @param address returns where the others reach a founder */
+    private KvCluster(
             List<String> launcher,
             Protocol protocol,
             Path data,
             List<String> flags,
-            List<Integer> ports,
-            Map<String, SlowLink> links,
-            Map<String, HostsFile> hosts) {
+            Map<String, HostsFile> hosts,
+            BiFunction<KvCluster, String, String> address) {
+        super(data, Duration.ofSeconds(60), Duration.ofMillis(20));
         this.launcher = launcher;
-        this.data = data;
-        this.links = links;
+        this.protocol = protocol;
+        this.flags = flags;
         this.hosts = hosts;
-        List<String> addresses = new ArrayList<>();
-        for (int i = 0; i < IDS.size(); i++) {
-            String id = IDS.get(i);
-            SlowLink link = links.get(id);
-            String host = hosts.containsKey(id) ? hostName(id) : LOOPBACK;
-            addresses.add(id + "=" + host + ":" + (link == null ? ports.get(i) : link.port()));
-        }
-        peers = String.join(",", addresses);
-        this.flags = new ArrayList<>(List.of("--engine", protocol.word()));
-        this.flags.addAll(flags);
-        List<NodeProcess> nodes = new ArrayList<>();
-        for (int i = 0; i < IDS.size(); i++) {
-            String id = IDS.get(i);
-            nodes.add(process(id, data.resolve(id + ".log"), ports.get(i), ports.get(IDS.size() + i), peers));
-        }
-        cluster = new LocalCluster<>(nodes);
-        members = new CopyOnWriteArrayList<>(nodes);
+        peers = peers(id -> address.apply(this, id));
+        FOUNDERS.forEach(id -> members.add(add(node(id, log(id), port(id), freePort(), peers))));
+    }
+
+    private static int freePort() {
+        return LocalCluster.freePorts(1).get(0);
     }
 
     private static List<String> words(Path launcher) {
         return List.of(launcher.toString(), "node");
     }
 
-    private static String hostName(String id) {
-        return id + ".smoke";
-    }
-
-    private NodeProcess process(String id, Path log, int listen, int resp, String... startedWith) {
+    private NodeProcess node(String id, Path log, int listen, int resp, String... startedWith) {
         HostsFile names = hosts.get(id);
-        String options = names == null ? JAVA_OPTIONS : JAVA_OPTIONS + " " + names.javaOptions();
+        String options = String.join(" ", JAVA_OPTIONS) + (names == null ? "" : " " + names.javaOptions());
         List<String> command = new ArrayList<>(List.of("env", "JAVA_OPTS=" + options));
         command.addAll(launcher);
-        command.addAll(List.of("--id", id, "--data", data.resolve(id).toString()));
+        command.addAll(List.of("--id", id, "--data", path(id).toString()));
         command.addAll(List.of("--listen", LOOPBACK + ":" + listen, "--resp", LOOPBACK + ":" + resp));
         command.add("--peers");
         command.addAll(List.of(startedWith));
+        command.addAll(List.of("--engine", protocol.word()));
         flags.forEach(flag -> command.add(flag.replace(ID, id)));
         return new NodeProcess(id, command, log, resp);
     }
@@ -165,21 +122,19 @@ final class SmokeCluster implements AutoCloseable {
     }
 
     /** Returns a second process with the id and the directory of this node, but other ports. */
-    NodeProcess secondProcess(NodeProcess node) throws IOException {
-        List<Integer> ports = LocalCluster.freePorts(2);
-        return process(node.id(), data.resolve(node.id() + "-second.log"), ports.get(0), ports.get(1), peers);
+    NodeProcess secondProcess(NodeProcess node) {
+        return node(node.id(), log(node.id() + "-second"), freePort(), freePort(), peers);
     }
 
     /** Starts a node that waits to join the group. */
     NewNode startNew(String id) throws IOException {
-        return startNew(id, LocalCluster.freePorts(1).get(0));
+        return startNew(id, freePort());
     }
 
     private NewNode startNew(String id, int resp) throws IOException {
-        int listen = LocalCluster.freePorts(1).get(0);
+        int listen = freePort();
         String address = LOOPBACK + ":" + listen;
-        NodeProcess node = process(id, data.resolve(id + ".log"), listen, resp, id + "=" + address, "--join");
-        added.add(node);
+        NodeProcess node = add(node(id, log(id), listen, resp, id + "=" + address, "--join"));
         node.start();
         return new NewNode(node, address);
     }
@@ -188,13 +143,13 @@ final class SmokeCluster implements AutoCloseable {
     record NewNode(NodeProcess node, String address) {}
 
     /** Adds the node to the group, or changes its address if it is a member. */
-    void add(NewNode joining) throws InterruptedException {
+    void addMember(NewNode joining) throws InterruptedException {
         administer("ADDMEMBER", joining.node().id(), joining.address());
         members.add(joining.node());
     }
 
     /** Removes the node from the group and stops its process. */
-    void remove(NodeProcess removed) throws InterruptedException {
+    void removeMember(NodeProcess removed) throws InterruptedException {
         administer("REMOVEMEMBER", removed.id());
         members.remove(removed);
         removed.stop();
@@ -205,7 +160,7 @@ final class SmokeCluster implements AutoCloseable {
         members.remove(node);
         node.stop();
         NewNode moved = startNew(node.id(), node.port());
-        add(moved);
+        addMember(moved);
         // The next node may stop only when this one votes again.
         awaitCaughtUp(moved.node());
     }
@@ -213,7 +168,7 @@ final class SmokeCluster implements AutoCloseable {
     /** Restarts the node with an empty directory and the same options. Returns when it takes part again. */
     void wipe(NodeProcess node) throws IOException, InterruptedException {
         node.stop();
-        DirectoryTree.delete(data.resolve(node.id()));
+        DirectoryTree.delete(path(node.id()));
         node.start();
         administer("REPLACEDISK", node.id());
     }
@@ -224,7 +179,7 @@ final class SmokeCluster implements AutoCloseable {
         for (NodeProcess lost : List.copyOf(members)) {
             if (!lost.equals(survivor)) {
                 members.remove(lost);
-                DirectoryTree.delete(data.resolve(lost.id()));
+                DirectoryTree.delete(path(lost.id()));
             }
         }
         Scripts.run(
@@ -233,9 +188,8 @@ final class SmokeCluster implements AutoCloseable {
                 "--yes",
                 "--id=" + survivor.id(),
                 "--peers=" + peers,
-                "--data=" + data.resolve(survivor.id()),
-                flags.get(0),
-                flags.get(1));
+                "--data=" + path(survivor.id()),
+                "--engine=" + protocol.word());
         survivor.start();
     }
 
@@ -257,20 +211,14 @@ final class SmokeCluster implements AutoCloseable {
         });
     }
 
-    /** Closes all connections between the nodes. They may connect again immediately. */
-    void cutConnections() throws IOException {
-        for (SlowLink link : links.values()) {
-            link.cut();
-        }
-    }
-
     /** Returns the members of the group. */
     List<NodeProcess> nodes() {
         return members;
     }
 
-    void start() throws IOException, InterruptedException {
-        cluster.start();
+    @Override
+    public void start() throws IOException, InterruptedException {
+        super.start();
         awaitLeader();
     }
 
@@ -283,8 +231,7 @@ final class SmokeCluster implements AutoCloseable {
     }
 
     NodeProcess awaitLeader() throws InterruptedException {
-        await("a leader", () -> leader().isPresent());
-        return leader().orElseGet(() -> nodes().get(0));
+        return find("a leader", this::leader);
     }
 
     /** Waits until the node has applied all entries that are committed now. */
@@ -304,37 +251,12 @@ final class SmokeCluster implements AutoCloseable {
         return digests().findFirst().orElse("");
     }
 
-    private java.util.stream.Stream<String> digests() {
+    private Stream<String> digests() {
         return nodes().stream().map(node -> node.info().getOrDefault("state_digest", "unavailable"));
     }
 
-    void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long giveUp = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > giveUp) {
-                StringBuilder seen = new StringBuilder();
-                nodes().forEach(node ->
-                        seen.append("\n  ").append(node.id()).append(' ').append(node.info()));
-                throw new IllegalStateException(
-                        "after " + TIMEOUT.toSeconds() + " s still waiting for " + what + "; nodes:" + seen);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-    }
-
-    /** Stops all nodes in order. */
-    void stop() throws InterruptedException {
-        if (!cluster.stop()) {
-            throw new IllegalStateException("a node did not stop in time");
-        }
-    }
-
     @Override
-    public void close() throws IOException {
-        cluster.close();
-        new LocalCluster<>(added).close();
-        for (SlowLink link : links.values()) {
-            link.close();
-        }
+    protected String describe() {
+        return members.stream().map(node -> "\n  " + node.id() + " " + node.info()).collect(Collectors.joining("", "; nodes:", ""));
     }
 }
