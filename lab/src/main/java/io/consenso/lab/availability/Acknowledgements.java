@@ -10,14 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /** Remembers when writes were acknowledged. All times are those of one clock, in nanoseconds. Thread-safe. */
-final class Acknowledgements {
+public final class Acknowledgements {
     private final List<Write> writes = new ArrayList<>();
     private long lastBegunNanos = Long.MIN_VALUE;
+    private long takenNanos = System.nanoTime();
 
-    private record Write(int client, long atNanos) {}
+    private record Write(int client, long begunNanos, long atNanos) {}
 
-    synchronized void add(int client, long begunNanos, long atNanos) {
-        writes.add(new Write(client, atNanos));
+    public synchronized void add(int client, long begunNanos, long atNanos) {
+        writes.add(new Write(client, begunNanos, atNanos));
         lastBegunNanos = Math.max(lastBegunNanos, begunNanos);
         notifyAll();
     }
@@ -34,6 +35,22 @@ final class Acknowledgements {
     OptionalLong firstSince(long fromNanos) {
         long[] times = times(fromNanos, Long.MAX_VALUE, client -> true);
         return times.length == 0 ? OptionalLong.empty() : OptionalLong.of(times[0]);
+    }
+
+    /** Returns when the first write was acknowledged that has begun at this time or later. */
+    public synchronized OptionalLong firstBegunSince(long begunNanos) {
+        return writes.stream().filter(write -> write.begunNanos() >= begunNanos).mapToLong(Write::atNanos).min();
+    }
+
+    public synchronized int count() {
+        return writes.size();
+    }
+
+    /** Returns the longest time without an acknowledgement since the last call. The clock is {@link System#nanoTime}. */
+    public synchronized long takeLongestPauseMillis() {
+        long fromNanos = takenNanos;
+        takenNanos = System.nanoTime();
+        return TimeUnit.NANOSECONDS.toMillis(longestPauseNanos(fromNanos, takenNanos, client -> true));
     }
 
     int count(long fromNanos, long toNanos) {

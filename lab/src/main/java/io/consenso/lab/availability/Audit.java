@@ -13,6 +13,7 @@ import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.history.Operation.Kind;
 import io.consenso.testkit.history.Operation.Outcome;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +21,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Records the requests to {@link Lists} in one history of a group, and checks them. The id of a write is its token. Each
+ * Records the requests to lists that only grow, in one history of a group, and checks them. The id of a write is its token. Each
  * check throws {@link IllegalStateException} with what is wrong. Thread-safe.
  */
-final class Audit {
-    private static final int OPERATIONS_MAX = 500_000;
+public final class Audit {
     private static final Bytes APPEND = Bytes.ofUtf8("append");
     private static final Bytes LENGTH = Bytes.ofUtf8("length");
 
     private final long originNanos = System.nanoTime();
     private final History history = new History(() -> System.nanoTime() - originNanos);
+
+    private final int requestsMax;
+
+    /** The longest content that a read of each list has returned. */
+    private final Map<String, List<Long>> longestReads = new HashMap<>();
+
+    public Audit(int requestsMax) {
+        this.requestsMax = requestsMax;
+    }
 
     /** The state of a list is its length. */
     private static final class Lengths implements Model<Long> {
@@ -50,13 +59,33 @@ final class Audit {
     }
 
     /** Records that a request begins, and returns its id. */
-    synchronized long begin(int client, String list, Kind kind) {
-        require(history.size() < OPERATIONS_MAX, "more than " + OPERATIONS_MAX + " requests; pause for longer");
+    public synchronized long begin(int client, String list, Kind kind) {
+        require(history.size() < requestsMax, "more than " + requestsMax + " requests; pause for longer");
         return kind == Kind.COMMAND ? history.command(client, list, APPEND) : history.query(client, list, LENGTH);
     }
 
-    synchronized void answered(long id, long length) {
+    public synchronized void answered(long id, long length) {
         history.ok(id, reply(length));
+    }
+
+    /** Records the answer to a query for the whole list. Checks that it agrees with the other answers. */
+    public synchronized void answered(long id, List<Long> tokens) {
+        answered(id, tokens.size());
+        requireOneContent(operation(id).key(), tokens);
+    }
+
+    private void requireOneContent(String list, List<Long> tokens) {
+        List<Long> before = longestReads.getOrDefault(list, List.of());
+        int common = Math.min(before.size(), tokens.size());
+        if (!before.subList(0, common).equals(tokens.subList(0, common))) {
+            throw new IllegalStateException(list + " has changed from " + before + " to " + tokens);
+        }
+        longestReads.put(list, tokens.size() > common ? tokens : before);
+    }
+
+    /** Records that a request was not executed. Without an answer or a failure, its outcome is unknown. */
+    public synchronized void refused(long id) {
+        history.failed(id);
     }
 
     synchronized void failed(long id, ConsensusException failure) {
@@ -64,7 +93,7 @@ final class Audit {
     }
 
     /** Returns the ids of all acknowledged writes. */
-    synchronized Set<Long> acknowledged() {
+    public synchronized Set<Long> acknowledged() {
         Set<Long> ids = new HashSet<>();
         history.operations().stream().filter(Audit::isAcknowledged).forEach(write -> ids.add(write.id()));
         return ids;
@@ -81,9 +110,8 @@ final class Audit {
      * @param lists the content of all lists, after the last request
      * @return the number of acknowledged writes that are missing
      */
-    synchronized int check(Map<String, List<Long>> lists, Set<Long> required) {
-        Linearizability.Result result = Linearizability.check(history, new Lengths());
-        require(result.isLinearizable(), result.report());
+    public synchronized int check(Map<String, List<Long>> lists, Set<Long> required) {
+        requireLinearizable();
         Set<Long> present = new HashSet<>();
         lists.forEach((name, tokens) -> {
             for (int i = 0; i < tokens.size(); i++) {
@@ -107,6 +135,12 @@ final class Audit {
             require(last.filter(write::precedes).isEmpty(), "lost, but a later write is not: " + describe(write));
         }
         return missing.size();
+    }
+
+    /** Checks only that the answers are linearizable. That is all that can be known about a counter. */
+    public synchronized void requireLinearizable() {
+        Linearizability.Result result = Linearizability.check(history, new Lengths());
+        require(result.isLinearizable(), result.report());
     }
 
     private Operation writeOf(String list, long token) {

@@ -23,7 +23,7 @@ final class Round {
 
     private final Lists lists;
     private final Acknowledgements acknowledgements;
-    private final Audit audit = new Audit();
+    private final Audit audit = new Audit(500_000);
     private final List<String> names;
     private final AtomicReference<Optional<String>> wrong = new AtomicReference<>(Optional.empty());
     private volatile boolean isCreated;

@@ -184,7 +184,7 @@ final class RunningLoad implements AutoCloseable {
                     retry(() -> old.getKey().read(reader)).equals(old.getValue()),
                     "what has survived a recovery has changed since");
         }
-        return "linearizable: " + acknowledgements.count(Long.MIN_VALUE, Long.MAX_VALUE) + " acknowledged writes, "
+        return "linearizable: " + acknowledgements.count() + " acknowledged writes, "
                 + survivors.size() + " recoveries";
     }
 

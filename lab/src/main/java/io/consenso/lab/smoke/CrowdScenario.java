@@ -10,6 +10,7 @@ import io.consenso.Role;
 import io.consenso.client.Client;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.availability.Acknowledgements;
 import io.consenso.lab.process.ProcessCluster;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class CrowdScenario implements Smoke.Scenario {
         private final List<LocalProcess> nodes;
         private final List<InetSocketAddress> addresses;
         private final Client modest;
-        private final Pauses pauses = new Pauses();
+        private final Acknowledgements answers = new Acknowledgements();
         private long sum;
 
         Run(ProcessCluster<LocalProcess> cluster, Client modest) {
@@ -97,7 +98,7 @@ final class CrowdScenario implements Smoke.Scenario {
             LocalProcess leader = leader().orElseThrow();
             long epoch = Report.of(leader).epoch();
             try (Crowd crowd = crowd(addresses.get(nodes.indexOf(leader)))) {
-                pauses.takeMillis();
+                answers.takeLongestPauseMillis();
                 crowd.start();
                 try {
                     long end = System.nanoTime() + LOAD_MIN.toNanos();
@@ -107,7 +108,7 @@ final class CrowdScenario implements Smoke.Scenario {
                     Smoke.print("  the crowd: %s", crowd);
                 }
             }
-            long pause = pauses.takeMillis();
+            long pause = answers.takeLongestPauseMillis();
             Smoke.print("  the modest client: %,d commands and queries each, longest pause %d ms", sum, pause);
             require(pause <= PAUSE_MILLIS_MAX, "the modest client waited for " + pause + " ms");
             for (LocalProcess node : nodes) {
@@ -145,10 +146,11 @@ final class CrowdScenario implements Smoke.Scenario {
 
         /** The commands of the crowd add nothing to the sum. */
         private void useGroup() throws Exception {
+            long began = System.nanoTime();
             long replied = modest.propose(Bytes.ofLong(1)).get().toLong();
-            pauses.acknowledged();
+            answers.add(0, began, System.nanoTime());
             long read = modest.query(Bytes.EMPTY).get().toLong();
-            pauses.acknowledged();
+            answers.add(0, began, System.nanoTime());
             sum++;
             require(replied == sum && read == sum, "the sum is " + sum + ", not " + replied + " and " + read);
         }

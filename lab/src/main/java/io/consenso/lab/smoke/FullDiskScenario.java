@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -36,10 +35,9 @@ final class FullDiskScenario implements Smoke.Scenario {
                 disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
             }
             cluster.awaitLeader();
-            AtomicLong writes = new AtomicLong();
-            Load load = new Load(cluster, 3, began -> writes.incrementAndGet());
+            Load load = new Load(cluster, 3);
             try (load) {
-                awaitMore(cluster, writes);
+                load.awaitMore(WRITES);
                 NodeProcess first = cluster.awaitLeader();
                 Files.createFile(full(data, first));
                 cluster.await(
@@ -47,7 +45,7 @@ final class FullDiskScenario implements Smoke.Scenario {
                         () -> cluster.leader()
                                 .filter(leader -> !leader.equals(first))
                                 .isPresent());
-                awaitMore(cluster, writes);
+                load.awaitMore(WRITES);
                 NodeProcess second = cluster.awaitLeader();
                 writeLargeValues(second);
                 Smoke.print("  the disk of leader %s is full; %s leads and writes", first.id(), second.id());
@@ -60,7 +58,7 @@ final class FullDiskScenario implements Smoke.Scenario {
 
                 Files.delete(full(data, first));
                 Files.delete(full(data, second));
-                awaitMore(cluster, writes);
+                load.awaitMore(WRITES);
             }
             load.check(3 * WRITES);
             cluster.stop();
@@ -69,11 +67,6 @@ final class FullDiskScenario implements Smoke.Scenario {
 
     private static Path full(Path data, NodeProcess node) {
         return data.resolve(node.id() + ".full");
-    }
-
-    private static void awaitMore(KvCluster cluster, AtomicLong writes) throws InterruptedException {
-        long goal = writes.get() + WRITES;
-        cluster.await("more writes", () -> writes.get() >= goal);
     }
 
     private static void writeLargeValues(NodeProcess node) {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Leaders and followers are killed alternately while clients write. Every acknowledged write must exist exactly once,
@@ -18,7 +17,6 @@ final class KillScenario implements Smoke.Scenario {
     private static final int KILLS = 6;
     private static final int WRITERS = 4;
     private static final int ELECTION_TIMEOUT_MILLIS = 1_000;
-    private static final long NOT_YET = Long.MAX_VALUE;
 
     @Override
     public String name() {
@@ -37,17 +35,23 @@ final class KillScenario implements Smoke.Scenario {
                 "--tls=" + tls.resolve(KvCluster.ID));
         try (KvCluster cluster = new KvCluster(launcher, protocol, data, flags)) {
             cluster.start();
-            Kills kills = new Kills(cluster);
-            Load load = new Load(cluster, WRITERS, kills::acknowledged);
+            List<Long> failOverMillis = new ArrayList<>();
+            Load load = new Load(cluster, WRITERS);
             try (load) {
                 for (int i = 0; i < KILLS; i++) {
-                    kills.kill(i);
+                    TimeUnit.MILLISECONDS.sleep(500);
+NodeProcess leader = cluster.awaitLeader();
+                    if (i % 2 == 0) {
+                        failOverMillis.add(kill(cluster, load, "leader", leader));
+                    } else {
+                        kill(cluster, load, "follower", followers(cluster, leader).get(i / 2 % 2));
+                    }
                 }
                 TimeUnit.SECONDS.sleep(1);
                 load.awaitAcknowledged(KILLS * 100);
             }
             load.check(KILLS * 100);
-            checkFailOver(kills.failOverMillis);
+            checkFailOver(failOverMillis);
             Scripts.run(
                     launcher.resolveSibling("../cli/consenso"),
                     "snapshot",
@@ -70,50 +74,20 @@ final class KillScenario implements Smoke.Scenario {
         }
     }
 
-    /** Kills a node, waits until writes succeed again, and restarts the node. */
-    private static final class Kills {
-        private final KvCluster cluster;
-        private final List<Long> failOverMillis = new ArrayList<>();
-        private final AtomicLong killed = new AtomicLong(NOT_YET);
-        private final AtomicLong recovered = new AtomicLong(NOT_YET);
+    /** Kills a node, waits until writes succeed again, and restarts the node. Returns the wait in milliseconds. */
+    private static long kill(KvCluster cluster, Load load, String role, NodeProcess target) throws Exception {
+        long began = System.nanoTime();
+        target.kill();
+        // The killed node may have answered a write that started before its process ended.
+        long millis = TimeUnit.NANOSECONDS.toMillis(load.awaitNewWriteNanos() - began);
+        Smoke.print("  killed %s %s, writes again after %d ms", role, target.id(), millis);
+        TimeUnit.MILLISECONDS.sleep(500);
+        target.start();
+        cluster.awaitCaughtUp(target);
+        return millis;
+    }
 
-        Kills(KvCluster cluster) {
-            this.cluster = cluster;
-        }
-
-        /** Only a write that started after the kill shows that the group is available again. */
-        void acknowledged(long began) {
-            if (began > killed.get()) {
-                recovered.compareAndSet(NOT_YET, System.nanoTime());
-            }
-        }
-
-        void kill(int round) throws Exception {
-            TimeUnit.MILLISECONDS.sleep(500);
-            NodeProcess leader = cluster.awaitLeader();
-            boolean killsLeader = round % 2 == 0;
-            NodeProcess target = killsLeader ? leader : followers(leader).get(round / 2 % 2);
-            recovered.set(NOT_YET);
-            long now = System.nanoTime();
-            target.kill();
-            // The killed node may have answered a write that started before its process ended.
-            killed.set(System.nanoTime());
-            cluster.await("a write after the kill of " + target.id(), () -> recovered.get() != NOT_YET);
-            long millis = TimeUnit.NANOSECONDS.toMillis(recovered.get() - now);
-            killed.set(NOT_YET);
-            if (killsLeader) {
-                failOverMillis.add(millis);
-            }
-            Smoke.print(
-                    "  killed %s %s, writes again after %d ms",
-                    killsLeader ? "leader" : "follower", target.id(), millis);
-            TimeUnit.MILLISECONDS.sleep(500);
-            target.start();
-            cluster.awaitCaughtUp(target);
-        }
-
-        private List<NodeProcess> followers(NodeProcess leader) {
-            return cluster.nodes().stream().filter(node -> node != leader).toList();
-        }
+    private static List<NodeProcess> followers(KvCluster cluster, NodeProcess leader) {
+        return cluster.nodes().stream().filter(node -> node != leader).toList();
     }
 }

@@ -47,7 +47,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     private static final List<String> ACCOUNTS =
             IntStream.range(0, 10).mapToObj(i -> "account-" + i).toList();
     private static final long OPENING_CENTS = 1_000;
-    private static final String ORDER = "standing";
+    static final String ORDER = "standing";
 
     private final LedgerNodes nodes;
     private final TypedGroup<Request, Lookup, Answer, Booking> ledger;
@@ -152,8 +152,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
             return feed.contains(last);
         });
         List<Booking> bookings = List.copyOf(feed);
-        requireEachOnce(bookings);
-        require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
+        requireEachOnce(bookings, acknowledged, refused, orderMillis);
         for (String account : ACCOUNTS) {
             requireStatement(account, bookings);
         }
@@ -162,7 +161,9 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
                 bookings.size(), refused.size());
     }
 
-    private void requireEachOnce(List<Booking> bookings) {
+    /** Checks the feed against the acknowledged bookings, the notes of refused transfers, and the standing order. */
+    static void requireEachOnce(List<Booking> bookings, Set<Booking> acknowledged, Set<String> refused, long orderMillis) {
+        require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
         Set<Transfer> seen = new HashSet<>();
         long number = 0;
         long dueMillis = 0;

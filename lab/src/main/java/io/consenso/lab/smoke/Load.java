@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Checks.require;
+
+import io.consenso.lab.availability.Acknowledgements;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import redis.clients.jedis.Jedis;
 
 /** Clients that write until they are stopped, and record what they wrote. */
@@ -13,21 +15,14 @@ final class Load implements AutoCloseable {
     private final KvCluster cluster;
     private final List<Writer> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicLong writes = new AtomicLong();
+    private final Acknowledgements acknowledgements = new Acknowledgements();
 
-    /** @param onAcknowledged receives the start time of each acknowledged write, in nanoseconds */
-    Load(KvCluster cluster, int clients, LongConsumer onAcknowledged) {
-        this(cluster, cluster.nodes(), clients, onAcknowledged);
-    }
-
-    /**
-     * @param nodes the nodes that the clients use, also those that are not running yet
-     * @param onAcknowledged receives the start time of each acknowledged write, in nanoseconds
-     */
-    Load(KvCluster cluster, List<NodeProcess> nodes, int clients, LongConsumer onAcknowledged) {
+    /** Starts the clients. They use all processes that the cluster has now, also those that are no members yet. */
+    Load(KvCluster cluster, int clients) {
         this.cluster = cluster;
+        List<Supplier<Jedis>> nodes = cluster.processes().stream().<Supplier<Jedis>>map(node -> node::connect).toList();
         for (int i = 0; i < clients; i++) {
-            Writer writer = new Writer(i, nodes, onAcknowledged.andThen(began -> writes.incrementAndGet()));
+            Writer writer = new Writer(i, nodes, acknowledgements);
             writers.add(writer);
             threads.add(new Thread(writer, "writer-" + i));
         }
@@ -36,7 +31,25 @@ final class Load implements AutoCloseable {
 
     /** Waits until so many writes are acknowledged in all. How long that takes depends on the machine. */
     void awaitAcknowledged(long count) throws InterruptedException {
-        cluster.await(count + " acknowledged writes", () -> writes.get() >= count);
+        cluster.await(count + " acknowledged writes", () -> {
+            writers.forEach(Writer::requireNoFailure);
+            return acknowledgements.count() >= count;
+        });
+    }
+
+    void awaitMore(long count) throws InterruptedException {
+        awaitAcknowledged(acknowledgements.count() + count);
+    }
+
+    /** Waits for a write that begins from now on, and returns the time of its acknowledgement. */
+    long awaitNewWriteNanos() throws InterruptedException {
+        long now = System.nanoTime();
+        return cluster.find("a new write", () -> acknowledgements.firstBegunSince(now).stream().boxed().findFirst());
+    }
+
+    /** Returns the longest time without an acknowledged write since the last call. */
+    long takeLongestPauseMillis() {
+        return acknowledgements.takeLongestPauseMillis();
     }
 
     /** Stops the clients and waits for their last requests. */
@@ -53,32 +66,17 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Checks the result after {@link #close}. Throws if a write was lost or executed twice, a reply was wrong, the
-     * nodes differ, or there were fewer acknowledged writes than {@code acknowledgedMin}.
+     * Checks the result after {@link #close}. Throws if a write was lost or executed twice, the replies are not
+     * linearizable, the nodes differ, or there were fewer acknowledged writes than {@code acknowledgedMin}.
      */
     void check(long acknowledgedMin) throws InterruptedException {
-        List<Ledger> ledgers = writers.stream().map(Writer::ledger).toList();
+        int unknown;
         try (Jedis jedis = cluster.awaitLeader().connect()) {
-            for (Ledger ledger : ledgers) {
-                for (int token = 0; token < ledger.tokens(); token += Ledger.TOKENS_PER_KEY) {
-                    String content = jedis.get(ledger.logKey(token));
-                    ledger.checkLog(token, content == null ? "" : content);
-                }
-                ledger.checkCount(Long.parseLong(jedis.get(ledger.counterKey())));
-            }
+            unknown = writers.stream().mapToInt(writer -> writer.check(jedis)).sum();
         }
-        long acknowledged =
-                ledgers.stream().mapToLong(Ledger::acknowledgedCount).sum();
-        long unknown = ledgers.stream().mapToLong(Ledger::unknownCount).sum();
+        int acknowledged = acknowledgements.count();
         String digest = cluster.awaitSameDigest();
         Smoke.print("  %,d writes acknowledged, %d unknown; all nodes at %s", acknowledged, unknown, digest);
-        List<String> wrong =
-                ledgers.stream().flatMap(ledger -> ledger.wrong().stream()).toList();
-        if (!wrong.isEmpty()) {
-            throw new IllegalStateException(wrong.size() + " findings, first: " + wrong.get(0));
-        }
-        if (acknowledged < acknowledgedMin) {
-            throw new IllegalStateException("too few acknowledged writes: " + acknowledged);
-        }
+        require(acknowledged >= acknowledgedMin, "too few acknowledged writes: " + acknowledged);
     }
 }

@@ -65,16 +65,15 @@ final class MachineScenario implements Smoke.Scenario {
                 disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", Long.toString(FREE_BYTES)));
             }
             write(cluster.awaitLeader(), KEYS);
-            Pauses pauses = new Pauses();
-            Load load = new Load(cluster, CLIENTS, began -> pauses.acknowledged());
+            Load load = new Load(cluster, CLIENTS);
             try (load) {
                 startSecondProcess(cluster);
-                checkPause(pauses, "with a second process on the directory of a node");
+                checkPause(load, "with a second process on the directory of a node");
                 NodeProcess full = cluster.awaitLeader();
                 long snapshot = fillDisk(cluster, full, data);
-                checkPause(pauses, "with a full disk");
+                checkPause(load, "with a full disk");
                 hangNameServer(cluster);
-                checkPause(pauses, "with a name server that hangs and connections that break");
+                checkPause(load, "with a name server that hangs and connections that break");
                 cluster.await(
                         "a snapshot after the disk has free space again",
                         () -> full.number("snapshot_index") > snapshot);
@@ -171,8 +170,8 @@ final class MachineScenario implements Smoke.Scenario {
         return node.timesLogged(BackedUpNode.DONE);
     }
 
-    private static void checkPause(Pauses pauses, String when) {
-        long millis = pauses.takeMillis();
+    private static void checkPause(Load load, String when) {
+        long millis = load.takeLongestPauseMillis();
         Smoke.print("  longest pause of writes %s: %d ms", when, millis);
         require(millis <= PAUSE_MILLIS_MAX, "writes paused for " + millis + " ms " + when);
     }

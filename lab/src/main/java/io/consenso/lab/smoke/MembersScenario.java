@@ -28,36 +28,33 @@ final class MembersScenario implements Smoke.Scenario {
             for (String id : List.of("d", "e", "f", "g", "h")) {
                 added.add(cluster.startNew(id));
             }
-            List<NodeProcess> all = new ArrayList<>(cluster.nodes());
-            added.forEach(node -> all.add(node.node()));
-            Pauses pauses = new Pauses();
-            Load load = new Load(cluster, all, WRITERS, began -> pauses.acknowledged());
+            Load load = new Load(cluster, WRITERS);
             try (load) {
                 cluster.wipe(cluster.nodes().get(0));
-                print("the disk of a founder replaced by an empty one", pauses);
+                print("the disk of a founder replaced by an empty one", load);
                 for (NewNode next : added.subList(0, 3)) {
                     cluster.addMember(next);
                     cluster.removeMember(cluster.nodes().get(0));
                 }
-                print("all three nodes replaced", pauses);
+                print("all three nodes replaced", load);
                 cluster.addMember(added.get(3));
                 cluster.addMember(added.get(4));
                 cluster.removeMember(added.get(0).node());
                 cluster.removeMember(added.get(1).node());
-                print("from three nodes to five and back", pauses);
+                print("from three nodes to five and back", load);
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
                     cluster.move(node);
                 }
-                print("each node restarted at another address", pauses);
+                print("each node restarted at another address", load);
                 cluster.wipe(cluster.nodes().get(0));
-                print("the disk of an added node replaced by an empty one", pauses);
+                print("the disk of an added node replaced by an empty one", load);
                 load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
         }
     }
 
-    private static void print(String step, Pauses pauses) {
-        Smoke.print("  %s; longest pause without an acknowledged write: %d ms", step, pauses.takeMillis());
+    private static void print(String step, Load load) {
+        Smoke.print("  %s; longest pause without an acknowledged write: %d ms", step, load.takeLongestPauseMillis());
     }
 }

@@ -5,7 +5,6 @@ package io.consenso.lab.smoke;
 import io.consenso.examples.Protocol;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The nodes of 0.1, which have storage format 1, are replaced by the current build with the same flags while
@@ -38,8 +37,7 @@ final class MigrationScenario implements Smoke.Scenario {
         Builds builds = Builds.of("0.1", launcher);
         try (KvCluster cluster = builds.cluster(protocol, data)) {
             cluster.start();
-            AtomicLong acknowledged = new AtomicLong();
-            Load load = new Load(cluster, WRITERS, began -> acknowledged.incrementAndGet());
+            Load load = new Load(cluster, WRITERS);
             try (load) {
                 cluster.await(
                         "a snapshot and a log after it on all nodes",
@@ -47,9 +45,9 @@ final class MigrationScenario implements Smoke.Scenario {
                 if (isAtOnce) {
                     replaceAll(cluster, builds);
                 } else {
-                    replaceEach(cluster, builds, acknowledged);
+                    replaceEach(cluster, builds, load);
                 }
-                awaitWrites(cluster, acknowledged);
+                load.awaitMore(WRITES_PER_STEP);
             }
             load.check(WRITES_PER_STEP);
             cluster.stop();
@@ -69,7 +67,7 @@ final class MigrationScenario implements Smoke.Scenario {
         }
     }
 
-    private static void replaceEach(KvCluster cluster, Builds builds, AtomicLong acknowledged) throws Exception {
+    private static void replaceEach(KvCluster cluster, Builds builds, Load load) throws Exception {
         NodeProcess last = cluster.nodes().get(cluster.nodes().size() - 1);
         for (NodeProcess node : cluster.nodes()) {
             node.stop();
@@ -80,7 +78,7 @@ final class MigrationScenario implements Smoke.Scenario {
             }
             if (node.equals(cluster.nodes().get(0))) {
                 // The first new node misses these writes.
-                awaitWrites(cluster, acknowledged);
+                load.awaitMore(WRITES_PER_STEP);
             }
         }
         for (NodeProcess node : cluster.nodes()) {
@@ -89,10 +87,5 @@ final class MigrationScenario implements Smoke.Scenario {
                 throw new IllegalStateException(node.id() + " has received a frame of the other build");
             }
         }
-    }
-
-    private static void awaitWrites(KvCluster cluster, AtomicLong acknowledged) throws InterruptedException {
-        long goal = acknowledged.get() + WRITES_PER_STEP;
-        cluster.await(WRITES_PER_STEP + " further writes", () -> acknowledged.get() >= goal);
     }
 }

@@ -51,8 +51,7 @@ final class UpgradeScenario implements Smoke.Scenario {
             try (Jedis jedis = cluster.awaitLeader().connect()) {
                 jedis.set("text", TEXT);
             }
-            Pauses pauses = new Pauses();
-            Load load = new Load(cluster, WRITERS, began -> pauses.acknowledged());
+            Load load = new Load(cluster, WRITERS);
             try (load) {
                 Upgrade upgrade = new Upgrade(cluster, builds, data);
                 upgrade.mixBuilds();
@@ -60,7 +59,7 @@ final class UpgradeScenario implements Smoke.Scenario {
                 upgrade.raiseLibrary();
                 Smoke.print(
                         "  all nodes upgraded; longest pause without an acknowledged write: %d ms",
-                        pauses.takeMillis());
+                        load.takeLongestPauseMillis());
                 upgrade.startOldBuild();
                 upgrade.raiseApplication();
                 load.awaitAcknowledged(1_000);

@@ -132,7 +132,7 @@ class RoundTest {
 
     @Test
     void aRecoveryMayNeitherSkipNorReorderWrites() {
-        Audit audit = new Audit();
+        Audit audit = new Audit(3);
         audit.answered(audit.begin(0, "a", Kind.COMMAND), 1);
         audit.answered(audit.begin(0, "b", Kind.COMMAND), 1);
         audit.answered(audit.begin(0, "b", Kind.COMMAND), 2);
@@ -152,6 +152,9 @@ class RoundTest {
                 .isEqualTo(100);
         assertThat(acknowledgements.longestPauseNanos(10, 210, client -> true)).isEqualTo(90);
         assertThat(acknowledgements.longestPauseNanos(150, 500, client -> true)).isEqualTo(300);
+        acknowledgements.add(1, 150, 220);
+        assertThat(acknowledgements.firstBegunSince(1)).hasValue(220);
+        assertThat(acknowledgements.firstBegunSince(151)).isEmpty();
         assertThat(acknowledgements.firstSince(101)).hasValue(130);
     }
 }
