@@ -3,6 +3,7 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.measure.CpuTime;
 import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.measure.CpuTime;
 import io.consenso.lab.process.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * API that 0.2 has.
  */
 final class Builds {
-    private static final List<String> PACKAGES = Stream.of(Builds.class, ProcessCluster.class)
+    private static final List<String> PACKAGES = Stream.of(Builds.class, CpuTime.class, ProcessCluster.class)
             .map(type -> type.getPackageName().replace('.', '/'))
             .toList();
 

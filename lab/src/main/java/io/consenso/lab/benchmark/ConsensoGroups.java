@@ -5,6 +5,7 @@ package io.consenso.lab.benchmark;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.measure.LocalNodes;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;

@@ -3,6 +3,9 @@
 package io.consenso.lab.benchmark;
 
 import io.consenso.lab.benchmark.GroupsSystem.Group;
+import io.consenso.lab.measure.Allocation;
+import io.consenso.lab.measure.CpuTime;
+import io.consenso.lab.measure.RateCurve;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.measure.LocalNodes;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;

@@ -4,6 +4,7 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.examples.Protocol;
 import io.consenso.lab.benchmark.GroupsSystem.Group;
+import io.consenso.lab.measure.CpuTime;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
+import io.consenso.lab.measure.RateCurve;
 import java.util.List;
 import java.util.Locale;
 

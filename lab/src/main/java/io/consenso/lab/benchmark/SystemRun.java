@@ -4,6 +4,10 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.measure.Allocation;
+import io.consenso.lab.measure.CpuTime;
+import io.consenso.lab.measure.MachineCounters;
+import io.consenso.lab.measure.RateCurve;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
@@ -8,10 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Measures what this JVM allocates on its heap from its creation on. It misses the threads that have ended. */
-final class Allocation {
+public final class Allocation {
     private final Map<Long, Long> before = byThread();
 
-    long bytes() {
+    public long bytes() {
         return byThread().entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
                 .sum();

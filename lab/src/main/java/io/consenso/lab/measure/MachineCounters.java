@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Reads counters of the whole machine. They are 0 on systems other than Linux. */
-final class MachineCounters {
+public final class MachineCounters {
     private static final int FLUSHES = 18;
     private static final int STOLEN_TICKS = 8;
     private static final double TICKS_PER_SECOND = 100;
@@ -17,12 +17,12 @@ final class MachineCounters {
     private MachineCounters() {}
 
     /** Returns the number of flushes of all disks. A system whose acknowledged writes are on disk causes many. */
-    static long diskFlushes() throws IOException {
+    public static long diskFlushes() throws IOException {
         return sum(lines("/proc/diskstats").stream(), FLUSHES);
     }
 
     /** Returns how long a processor of this virtual machine has waited for its host, on average. */
-    static double stolenSeconds() throws IOException {
+    public static double stolenSeconds() throws IOException {
         long ticks = sum(lines("/proc/stat").stream().limit(1), STOLEN_TICKS);
         return ticks / TICKS_PER_SECOND / Runtime.getRuntime().availableProcessors();
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,23 +8,23 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** The throughput of each second since a load has begun. */
-final class RateCurve {
+public final class RateCurve {
     private static final int FULL_SPEED_SECONDS = 5;
     private static final int SUSTAINED_SECONDS = 3;
     private static final double SHARE = 0.8;
 
     private final List<Double> rates = new ArrayList<>();
 
-    void add(double perSecond) {
+    public void add(double perSecond) {
         rates.add(perSecond);
     }
 
-    int seconds() {
+    public int seconds() {
         return rates.size();
     }
 
     /** Returns the mean throughput of the last seconds. */
-    double meanOfLast(int seconds) {
+    public double meanOfLast(int seconds) {
         return mean(Math.max(0, rates.size() - seconds), rates.size());
     }
 
@@ -32,7 +32,7 @@ final class RateCurve {
      * Returns the first second, from 1, that reaches 80 % of the full speed, alone and as the mean with the next two.
      * The full speed is that of the last five seconds, so the result is too low if the throughput was still rising.
      */
-    int secondsToMostOfFullSpeed() {
+    public int secondsToMostOfFullSpeed() {
         double wanted = SHARE * meanOfLast(FULL_SPEED_SECONDS);
         for (int i = 0; i < rates.size(); i++) {
             if (rates.get(i) >= wanted && mean(i, Math.min(rates.size(), i + SUSTAINED_SECONDS)) >= wanted) {

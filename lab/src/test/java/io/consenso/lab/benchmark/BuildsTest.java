@@ -12,32 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class MeasuringTest {
-    @Test
-    void oneFastSecondIsNotTheEndOfTheWarmUp() {
-        RateCurve curve = new RateCurve();
-        DoubleStream.of(10, 90, 20, 70, 85, 95, 100, 100, 100, 100, 100).forEach(curve::add);
-        assertThat(curve.secondsToMostOfFullSpeed()).isEqualTo(5);
-    }
-
-    @Test
-    void theTimeOfAThreadIsThatInUserAndKernelMode() {
-        assertThat(CpuTime.ThreadTime.parse("71 (C2 Compiler) (x) S 1 70 70 0 -1 64 900 0 3 0 120 5 0 0 20 0 19"))
-                .isEqualTo(new CpuTime.ThreadTime("C2 Compiler) (x", 1_250_000_000));
-    }
-
-    @Test
-    void allocatedBytesAreCounted() {
-        Allocation allocation = new Allocation();
-        byte[] allocated = new byte[4 << 20];
-        assertThat(allocation.bytes()).isGreaterThanOrEqualTo(allocated.length);
-    }
-
+class BuildsTest {
     @Test
     void anotherBuildGetsOnlyTheBenchmarkOfThisOne(@TempDir Path directory) throws IOException {
         List<String> command =

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Measures the CPU time of JVMs from its creation on. Only Linux tells the shares of the compiler and the collector;
  * elsewhere they are 0. The time of a thread that has ended counts as work.
  */
-final class CpuTime {
+public final class CpuTime {
     private static final Pattern COMPILER = Pattern.compile("C[12] Compiler.*");
     private static final Pattern COLLECTOR = Pattern.compile("(GC |G1 |VM Thread).*");
     private static final int USER_TICKS = 11;
@@ -34,7 +34,7 @@ final class CpuTime {
      * @param workNanos without the compiler, whose work ends in a long run
      * @param collectorNanos the part of the work that is garbage collection
      */
-    record Used(long workNanos, long collectorNanos, long compilerNanos) {}
+    public record Used(long workNanos, long collectorNanos, long compilerNanos) {}
 
     record ThreadTime(String name, long nanos) {
         /** Reads the file {@code stat} of a thread. A name may contain spaces and brackets. */
@@ -46,17 +46,17 @@ final class CpuTime {
         }
     }
 
-    CpuTime(List<ProcessHandle> processes) throws IOException {
+    public CpuTime(List<ProcessHandle> processes) throws IOException {
         this.processes = processes;
         threadsBefore = threads();
         totalBefore = total();
     }
 
-    static CpuTime ofThisProcess() throws IOException {
+    public static CpuTime ofThisProcess() throws IOException {
         return new CpuTime(List.of(ProcessHandle.current()));
     }
 
-    Used used() throws IOException {
+    public Used used() throws IOException {
         long total = total() - totalBefore;
         Map<Path, ThreadTime> threads = threads();
         long compiler = usedBy(COMPILER, threads);

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.benchmark;
+package io.consenso.lab.measure;
 
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Nodes with real sockets and disks in this process. Their data is deleted at the end. */
-final class LocalNodes implements AutoCloseable {
+public final class LocalNodes implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("consenso-nodes");
     private final List<Node> nodes = new ArrayList<>();
     private final List<NettyTransport> transports = new ArrayList<>();
 
-    LocalNodes(int count) throws IOException {
+    public LocalNodes(int count) throws IOException {
         Map<PeerId, InetSocketAddress> addresses = new LinkedHashMap<>();
         for (int port : LocalCluster.freePorts(count)) {
             addresses.put(
@@ -40,18 +40,18 @@ final class LocalNodes implements AutoCloseable {
         }
     }
 
-    List<Node> all() {
+    public List<Node> all() {
         return nodes;
     }
 
-    long framesSent() {
+    public long framesSent() {
         return transports.stream()
                 .mapToLong(transport -> transport.stats().framesSent())
                 .sum();
     }
 
     /** Waits until this number of the replicas lead, and returns them. */
-    static List<Replica> awaitLeaders(List<Replica> replicas, int count) throws InterruptedException {
+    public static List<Replica> awaitLeaders(List<Replica> replicas, int count) throws InterruptedException {
         List<Replica> leaders = List.of();
         while (leaders.size() < count) {
             Thread.sleep(100);
