@@ -4,22 +4,16 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
 import io.consenso.lab.measure.CpuTime;
+import io.consenso.lab.measure.MachineCounters;
 import io.consenso.lab.process.ProcessCluster;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The three {@link BenchNode} processes of a system. */
 final class BenchCluster extends ProcessCluster<LocalProcess> {
-    private static final Pattern WRITTEN = Pattern.compile("\nwrite_bytes: (\\d+)");
-
     private final BenchSystem client;
     private final BenchGroup group;
 
@@ -73,22 +67,11 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
     }
 
     /** Returns the number of bytes that all replicas have sent to disks, or 0 if the system does not count them. */
-    long writtenBytes() {
-        return sum(node -> {
-            Path counters = Path.of("/proc", String.valueOf(node.pid()), "io");
-            try {
-                Matcher written = WRITTEN.matcher(Files.isReadable(counters) ? Files.readString(counters) : "");
-                return written.find() ? Long.parseLong(written.group(1)) : 0;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-    }
-
-    private long sum(ToLongFunction<ProcessHandle> counter) {
-        return processes().stream()
-                .map(node -> node.process().toHandle())
-                .mapToLong(counter)
-                .sum();
+    long writtenBytes() throws IOException {
+        long sum = 0;
+        for (LocalProcess node : processes()) {
+            sum += MachineCounters.writtenBytes(node.process().toHandle()).orElse(0);
+        }
+        return sum;
     }
 }

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.measure.LocalNodes;
+import io.consenso.lab.measure.RealLoad;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
@@ -17,10 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -50,9 +51,7 @@ public final class LargeState implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "20", description = "The time to warm up; 20 by default.")
     private int seconds;
 
-    private final Recorder micros = new Recorder(2);
-    private final AtomicLong failed = new AtomicLong();
-    private volatile boolean isOver;
+    private long failedBefore;
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new LargeState())
@@ -74,7 +73,10 @@ public final class LargeState implements Callable<Integer> {
                 replica.propose(COMMAND).get();
                 replica.checkpoint().get();
             }
-            measure(LocalNodes.awaitLeaders(replicas, 1).get(0), local.all().get(3));
+            Replica leader = LocalNodes.awaitLeaders(replicas, 1).get(0);
+            try (RealLoad load = RealLoad.timed(inFlight, writer -> leader.propose(COMMAND))) {
+                measure(load, leader, local.all().get(3));
+            }
         }
         return 0;
     }
@@ -89,28 +91,24 @@ public final class LargeState implements Callable<Integer> {
                         .build());
     }
 
-    private void measure(Replica leader, Node added) throws Exception {
-        for (int i = 0; i < inFlight; i++) {
-            write(leader);
-        }
+    private void measure(RealLoad load, Replica leader, Node added) throws Exception {
         Thread.sleep(seconds * 1000L);
-        micros.reset();
+        load.takeMicros();
         Thread.sleep(seconds * 500L);
-        print("before");
+        printPhase(load, "before");
         Replica learner = replica(added).join().start();
         leader.changeMembership(leader.status().membership().withLearner(added.self(), ""))
                 .get();
         await(learner, () -> learner.status().snapshotIndex() > 0);
-        print("transfer");
+        printPhase(load, "transfer");
         await(learner, () -> learner.status().appliedIndex() > 0);
-        print("restore");
+        printPhase(load, "restore");
         await(
                 learner,
                 () -> learner.status().appliedIndex() + 100 > leader.status().commitIndex());
-        print("log");
+        printPhase(load, "log");
         Thread.sleep(seconds * 500L);
-        print("after");
-        isOver = true;
+        printPhase(load, "after");
     }
 
     private static void await(Replica learner, BooleanSupplier condition) throws InterruptedException {
@@ -122,30 +120,19 @@ public final class LargeState implements Callable<Integer> {
         }
     }
 
-    /** Writes again when the last write has completed. */
-    private void write(Replica leader) {
-        long start = System.nanoTime();
-        var unused = leader.propose(COMMAND).whenComplete((reply, failure) -> {
-            micros.recordValue((System.nanoTime() - start) / 1000);
-            if (failure != null) {
-                failed.incrementAndGet();
-            } else if (!isOver) {
-                write(leader);
-            }
-        });
-    }
-
-    private void print(String phase) {
-        Histogram taken = micros.getIntervalHistogram();
+    private void printPhase(RealLoad load, String phase) {
+        Histogram taken = load.takeMicros();
+        long failed = load.failed();
         double time = (taken.getEndTimeStamp() - taken.getStartTimeStamp()) / 1e3;
-        System.out.printf(
-                "%-13s %5.0f s, %,8.0f writes/s, p99 %5.1f ms, longest %4.0f ms, %d failed%n",
+        print(
+                "%-13s %5.0f s, %,8.0f writes/s, p99 %5.1f ms, longest %4.0f ms, %d failed",
                 phase,
                 time,
                 taken.getTotalCount() / time,
                 taken.getValueAtPercentile(99) / 1e3,
                 taken.getMaxValue() / 1e3,
-                failed.getAndSet(0));
+                failed - failedBefore);
+        failedBefore = failed;
     }
 
     /** A state outside the heap. Each mebibyte of its snapshot begins with its number. */

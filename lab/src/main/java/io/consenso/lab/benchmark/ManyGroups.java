@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.benchmark;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.benchmark.GroupsSystem.Group;
 import io.consenso.lab.measure.CpuTime;
@@ -124,13 +126,13 @@ public final class ManyGroups implements Callable<Integer> {
         awaitSleep();
         long heapBefore = heap();
         List<Group> all = new ArrayList<>(system.start(groups));
-        System.out.printf("  %.2f of one group%n", load(system, all) / one);
+        print("  %.2f of one group", load(system, all) / one);
 
         all.addAll(system.start(idle - groups));
         awaitSleep();
         double cpu = cpuShare();
-        System.out.printf(
-                "%,d idle groups: %.1f %% of a core on each node, %.1f KiB of heap per replica, %d threads%n",
+        print(
+                "%,d idle groups: %.1f %% of a core on each node, %.1f KiB of heap per replica, %d threads",
                 all.size(),
                 100 * cpu / BenchGroup.SIZE,
                 (heap() - heapBefore) / 1024.0 / all.size() / BenchGroup.SIZE,
@@ -140,7 +142,7 @@ public final class ManyGroups implements Callable<Integer> {
 
     /** Prints the figures of these groups under load, and returns their writes per second. */
     private double load(GroupsSystem system, List<Group> active) throws IOException, InterruptedException {
-        System.out.printf("groups: %,d, writes in flight: %,d%n", active.size(), Math.max(inFlight, active.size()));
+        print("groups: %,d, writes in flight: %,d", active.size(), Math.max(inFlight, active.size()));
         GroupsLoad.Result result = GroupsLoad.run(system, active, inFlight, warmUp, seconds);
         System.out.println(result);
         return result.perSecond();
@@ -154,7 +156,7 @@ public final class ManyGroups implements Callable<Integer> {
                 .map(group -> group.write(command).handle((reply, failure) -> failure != null))
                 .toList();
         long failed = failures.stream().filter(CompletableFuture::join).count();
-        System.out.printf("one write to each: %.1f s, %d failed%n", (System.nanoTime() - start) / 1e9, failed);
+        print("one write to each: %.1f s, %d failed", (System.nanoTime() - start) / 1e9, failed);
     }
 
     private static void awaitSleep() throws InterruptedException {

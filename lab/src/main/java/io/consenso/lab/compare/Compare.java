@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.compare;
 
+import io.consenso.lab.Printout;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,8 +48,7 @@ public final class Compare implements Callable<Integer> {
     public Integer call() {
         Effort effort = new Effort(seed, seeds, Duration.ofSeconds(seconds));
         for (Comparison comparison : COMPARISONS) {
-            System.out.println("## " + comparison.title() + System.lineSeparator());
-            System.out.println(comparison.table(effort).markdown());
+            Printout.section(comparison.title(), comparison.table(effort));
         }
         return 0;
     }

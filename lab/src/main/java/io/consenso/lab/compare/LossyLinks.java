@@ -41,6 +41,6 @@ final class LossyLinks implements Comparison {
                 VOTERS,
                 links,
                 effort,
-                cluster -> new Load(cluster).measure(CLIENTS, effort.measured(), () -> {}));
+                cluster -> Trials.underLoad(cluster, CLIENTS, effort, () -> {}));
     }
 }

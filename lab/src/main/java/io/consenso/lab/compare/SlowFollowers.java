@@ -56,6 +56,6 @@ final class SlowFollowers implements Comparison {
         for (PeerId follower : Trials.followers(cluster).subList(0, slow)) {
             cluster.node(follower).disk().options(SLOW);
         }
-        return new Load(cluster).measure(CLIENTS, effort.measured(), () -> {});
+        return Trials.underLoad(cluster, CLIENTS, effort, () -> {});
     }
 }

@@ -63,7 +63,7 @@ final class StalledDisk implements Comparison {
         if (fault == DiskFault.FOLLOWER_SLOW || fault == DiskFault.TWO_SLOW) {
             cluster.node(follower).disk().options(SLOW);
         }
-        return new Load(cluster).measure(CLIENTS, effort.measured(), () -> {
+        return Trials.underLoad(cluster, CLIENTS, effort, () -> {
             if (fault == DiskFault.LEADER_HANGS) {
                 cluster.node(leader).disk().stall(STALL);
             } else if (fault == DiskFault.FOLLOWER_HANGS) {

@@ -3,6 +3,7 @@
 package io.consenso.lab.compare;
 
 import io.consenso.PeerId;
+import io.consenso.lab.measure.SimulatedLoad;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -18,6 +19,7 @@ final class Trials {
     static final LinkOptions LINKS =
             LinkOptions.reliable().withDelay(Duration.ofNanos(200_000), Duration.ofNanos(300_000));
 
+    private static final Duration WARM_UP = Duration.ofSeconds(1);
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private Trials() {}
@@ -32,17 +34,7 @@ final class Trials {
             LinkOptions links,
             Effort effort,
             Function<SimulatedCluster<RegisterMachine>, Figures> measurement) {
-        return Figures.of(each(engine, voters, links, effort, measurement));
-    }
-
-    /** Like {@link #figures}, but returns one result for each seed. */
-    static <T> List<T> each(
-            ComparedEngine engine,
-            int voters,
-            LinkOptions links,
-            Effort effort,
-            Function<SimulatedCluster<RegisterMachine>, T> measurement) {
-        List<T> outcomes = new ArrayList<>();
+        List<Figures> outcomes = new ArrayList<>();
         for (long seed : effort.each()) {
             try (Simulation simulation = new Simulation(seed)) {
                 simulation.network().options(LINKS);
@@ -54,7 +46,20 @@ final class Trials {
                 outcomes.add(measurement.apply(cluster));
             }
         }
-        return outcomes;
+        return Figures.of(outcomes);
+    }
+
+    /** Measures the group under the load of these clients. The disturbance runs after a tenth of the measured time. */
+    static Figures underLoad(SimulatedCluster<RegisterMachine> cluster, int clients, Effort effort, Runnable disturbance) {
+        Simulation simulation = cluster.simulation();
+        SimulatedLoad load = SimulatedLoad.atLeader(cluster, clients);
+        simulation.run(WARM_UP);
+        int early = load.answers().size();
+        simulation.after(effort.measured().dividedBy(10), disturbance);
+        simulation.run(effort.measured());
+        return new Figures(
+                load.answers().stream().skip(early).map(answer -> answer.atNanos() - answer.begunNanos()).toList(),
+                effort.measured());
     }
 
     /** Returns all replicas except the leader, ordered by name. */

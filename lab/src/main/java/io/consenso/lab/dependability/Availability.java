@@ -5,6 +5,7 @@ package io.consenso.lab.dependability;
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Table;
+import io.consenso.lab.measure.SimulatedLoad;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
@@ -108,20 +109,21 @@ final class Availability {
                             simulation, protocol.engine(Protocol.ELECTION_TIMEOUT), nodes, RegisterMachine::new)
                     .start();
             cluster.awaitLeader(SOON);
-            Prober prober = new Prober(cluster, THINK_TIME).start();
+            SimulatedLoad load = SimulatedLoad.probing(cluster, THINK_TIME);
             RandomGenerator random = simulation.random("failures");
             cluster.peers().forEach(peer -> failLater(cluster, peer, random));
             long begunAt = simulation.now();
             simulation.run(measured);
-            return outcome(prober, begunAt, simulation.now());
+            return outcome(load, begunAt, simulation.now());
         }
     }
 
-    private static Outcome outcome(Prober prober, long begunAt, long endedAt) {
+    private static Outcome outcome(SimulatedLoad load, long begunAt, long endedAt) {
         long last = begunAt;
         long lost = 0;
         int outages = 0;
-        for (long at : prober.answeredAt()) {
+        for (SimulatedLoad.Answer answer : load.answers()) {
+            long at = answer.atNanos();
             if (at - last > GAP_NANOS) {
                 lost += at - last - THINK_TIME.toNanos();
                 outages++;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.dependability;
 
+import io.consenso.lab.Printout;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullUnmarked;
@@ -42,18 +43,13 @@ public final class Dependability implements Callable<Integer> {
             System.err.println("dependability: --seeds and --hours must be at least 1");
             return CommandLine.ExitCode.USAGE;
         }
-        print("Members that stop", Quorums.crash().markdown());
-        print("Members that lie", Quorums.arbitrary().markdown());
-        print("Without service in a year", Availability.formula().markdown());
-        print(
+        Printout.section("Members that stop", Quorums.crash());
+        Printout.section("Members that lie", Quorums.arbitrary());
+        Printout.section("Without service in a year", Availability.formula());
+        Printout.section(
                 "Nodes up for 60 s and down for 6 s on average",
-                new Availability(seed, Duration.ofHours(hours)).table().markdown());
-        print("Repair times", new RepairTimes(seed, seeds).table().markdown());
+                new Availability(seed, Duration.ofHours(hours)).table());
+        Printout.section("Repair times", new RepairTimes(seed, seeds).table());
         return 0;
-    }
-
-    private static void print(String title, String text) {
-        System.out.println("## " + title + System.lineSeparator());
-        System.out.println(text);
     }
 }

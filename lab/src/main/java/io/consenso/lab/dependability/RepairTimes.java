@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Table;
+import io.consenso.lab.measure.SimulatedLoad;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.faults.Fault;
 import io.consenso.testkit.faults.FaultKind;
@@ -133,7 +134,7 @@ final class RepairTimes {
                     .start();
             cluster.awaitLeader(LIMIT);
             Faults faults = FaultSchedule.of(fault).applyTo(cluster);
-            Prober prober = new Prober(cluster, THINK_TIME).start();
+            SimulatedLoad load = SimulatedLoad.probing(cluster, THINK_TIME);
             simulation.run(BEFORE);
             long begunAt = simulation.now();
             simulation.run(fault.lasting());
@@ -145,11 +146,11 @@ final class RepairTimes {
                     .orElse(0);
             boolean isRecovered = simulation.runUntil(() -> isRecovered(cluster, goal), LIMIT);
             long repair = isRecovered ? simulation.now() - endedAt : Long.MAX_VALUE;
-            simulation.runUntil(() -> prober.answeredAt().stream().anyMatch(at -> at > endedAt), LIMIT);
+            simulation.runUntil(() -> load.answers().stream().anyMatch(answer -> answer.atNanos() > endedAt), LIMIT);
             if (faults.injected().getOrDefault(fault.kind(), 0L) == 0) {
                 throw new AssertionError(fault.text() + " had no effect with seed " + seed);
             }
-            return new Outcome(prober.longestGapSince(begunAt), repair);
+            return new Outcome(load.longestGapSince(begunAt), repair);
         }
     }
 

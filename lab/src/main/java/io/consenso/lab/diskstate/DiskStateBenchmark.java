@@ -2,20 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.diskstate;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.Bytes;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
+import io.consenso.lab.measure.MachineCounters;
+import io.consenso.lab.measure.RealLoad;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.state.TableView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -129,10 +130,10 @@ public final class DiskStateBenchmark implements Callable<Integer> {
             for (int i = 0; i < 1000; i++) {
                 sole.rows.propose(randomPut()).get();
             }
-            long written = DiskUse.writtenBytes();
+            long written = writtenBytes();
             long began = System.nanoTime();
             double longest = longestWriteMillis(sole, sole.replica.checkpoint());
-            long bytes = DiskUse.writtenBytes() - written;
+            long bytes = writtenBytes() - written;
             if (round > 0) {
                 print(
                         "snapshot after 1,000 puts: %.2f s, %.1f MiB written (%.2f %% of the state), longest write %.0f ms",
@@ -158,40 +159,40 @@ public final class DiskStateBenchmark implements Callable<Integer> {
 
     /** Writes one row after the other until the work is done. */
     private double longestWriteMillis(SoleReplica sole, CompletableFuture<?> work) throws Exception {
-        double longest = 0;
-        do {
-            long began = System.nanoTime();
-            sole.rows.propose(randomPut()).get();
-            longest = Math.max(longest, secondsSince(began) * 1e3);
-        } while (!work.isDone());
-        work.get();
-        return longest;
+        RealLoad load = RealLoad.timed(1, writer -> sole.rows.propose(randomPut()));
+        try (load) {
+            work.get();
+        }
+        load.requireSuccess();
+        return load.takeMicros().getMaxValue() / 1e3;
     }
 
     private void measureSpace(SoleReplica sole) throws Exception {
-        Deque<CompletableFuture<Long>> inFlight = new ArrayDeque<>();
         var state = new LongSummaryStatistics();
         var log = new LongSummaryStatistics();
-        long puts = 0;
-        for (long began = System.nanoTime(); state.getCount() <= 4L * seconds; puts++) {
-            inFlight.add(sole.rows.propose(randomPut()));
-            if (inFlight.size() == IN_FLIGHT) {
-                inFlight.remove().get();
-            }
-            if (4 * secondsSince(began) >= state.getCount()) {
+        long began = System.nanoTime();
+        RealLoad load = RealLoad.counted(IN_FLIGHT, writer -> sole.rows.propose(randomPut()));
+        try (load) {
+            for (long sample = 0; sample <= 4L * seconds; sample++) {
+                TimeUnit.NANOSECONDS.sleep(began + TimeUnit.SECONDS.toNanos(sample) / 4 - System.nanoTime());
                 DiskUse use = DiskUse.of(data);
                 state.accept(use.stateBytes());
                 log.accept(use.logBytes());
             }
         }
+        load.requireSuccess();
         print(
                 "disk while %,.0f MiB are overwritten in %d s: %.2f times the state on average, at most %.2f;"
                         + " log at most %,.0f MiB",
-                mib(puts * Rows.ROW_BYTES),
+                mib(load.completed() * Rows.ROW_BYTES),
                 seconds,
                 mib((long) state.getAverage()) / mebibytes,
                 mib(state.getMax()) / mebibytes,
                 mib(log.getMax()));
+    }
+
+    private static long writtenBytes() throws IOException {
+        return MachineCounters.writtenBytes(ProcessHandle.current()).orElseThrow(() -> new IOException("only Linux counts the written bytes"));
     }
 
     private Bytes randomPut() {
@@ -204,9 +205,5 @@ public final class DiskStateBenchmark implements Callable<Integer> {
 
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
-    }
-
-    private static void print(String format, Object... arguments) {
-        System.out.printf(Locale.ROOT, format + "%n", arguments);
     }
 }

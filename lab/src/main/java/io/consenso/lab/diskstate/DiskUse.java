@@ -47,13 +47,4 @@ record DiskUse(long stateBytes, long logBytes) {
             return 0; // the node has just deleted it
         }
     }
-
-    /** Returns how many bytes this process has sent to disks. Needs Linux. */
-    static long writtenBytes() throws IOException {
-        String name = "write_bytes: ";
-        return Files.readAllLines(Path.of("/proc/self/io")).stream()
-                .filter(line -> line.startsWith(name))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length())))
-                .sum();
-    }
 }

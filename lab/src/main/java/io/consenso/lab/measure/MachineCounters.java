@@ -6,9 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Reads counters of the whole machine. They are 0 on systems other than Linux. */
+/** Reads counters of Linux. On other systems they are 0 or empty. */
 public final class MachineCounters {
     private static final int FLUSHES = 18;
     private static final int STOLEN_TICKS = 8;
@@ -25,6 +26,15 @@ public final class MachineCounters {
     public static double stolenSeconds() throws IOException {
         long ticks = sum(lines("/proc/stat").stream().limit(1), STOLEN_TICKS);
         return ticks / TICKS_PER_SECOND / Runtime.getRuntime().availableProcessors();
+    }
+
+    /** Returns how many bytes a process has sent to disks. */
+    public static OptionalLong writtenBytes(ProcessHandle process) throws IOException {
+        String name = "write_bytes: ";
+        return lines("/proc/" + process.pid() + "/io").stream()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> Long.parseLong(line.substring(name.length())))
+                .findFirst();
     }
 
     private static List<String> lines(String file) throws IOException {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Scripts;
 import io.consenso.lab.process.ProcessCluster;
@@ -51,7 +53,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
                 events.restartAll(isShort ? 2 : 10);
                 events.rotate(first, second);
                 events.deleteTwoVolumes();
-                Smoke.print("  %s", load.finish());
+                print("  %s", load.finish());
             }
         }
     }
@@ -87,7 +89,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
             load.ask("begin " + name);
             action.run();
             load.ask("members " + members);
-            Smoke.print(
+            print(
                     "  %,6d ms without a write: %s (%.0f s)",
                     load.askNumber("end"), name, (System.nanoTime() - began) / 1e9);
         }
@@ -98,7 +100,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
             for (int ordinal : THREE) {
                 pods.await(pods.id(ordinal) + " to listen", pods.pod(ordinal)::listens);
             }
-            Smoke.print(
+            print(
                     "  %,6d ms from listening to a write: %s",
                     load.askNumber("since " + System.currentTimeMillis()), name);
             pods.awaitReady(THREE);
@@ -215,7 +217,7 @@ record AutopilotScenario(String example, boolean isShort) implements Smoke.Scena
             String writes = load.ask("recovered");
             pods.awaitReady(THREE);
             load.ask("members 3");
-            Smoke.print("  two volumes deleted: no answer, and all say why; writes after recover: %s", writes);
+            print("  two volumes deleted: no answer, and all say why; writes after recover: %s", writes);
         }
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 import static io.consenso.lab.process.ProcessCluster.FOUNDERS;
 
 import io.consenso.Bytes;
@@ -105,11 +106,11 @@ final class CrowdScenario implements Smoke.Scenario {
                     await("enough load", () -> System.nanoTime() - end > 0 && isEnough(crowd), this::useGroup);
                     restart(nodes.get(nodes.indexOf(leader) == 0 ? 1 : 0), leader);
                 } finally {
-                    Smoke.print("  the crowd: %s", crowd);
+                    print("  the crowd: %s", crowd);
                 }
             }
             long pause = answers.takeLongestPauseMillis();
-            Smoke.print("  the modest client: %,d commands and queries each, longest pause %d ms", sum, pause);
+            print("  the modest client: %,d commands and queries each, longest pause %d ms", sum, pause);
             require(pause <= PAUSE_MILLIS_MAX, "the modest client waited for " + pause + " ms");
             for (LocalProcess node : nodes) {
                 require(Report.of(node).epoch() == epoch, node.id() + " has seen an election");

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
 import io.consenso.spi.Storage;
@@ -61,7 +62,7 @@ final class DamageScenario implements Smoke.Scenario {
             cluster.stop();
             Optional<Storage.Damage> left = damageIn(directory);
             require(left.isEmpty(), "the directory is still damaged: " + left);
-            Smoke.print("  %s repaired itself without a leader; all nodes at %s", damaged.id(), digest);
+            print("  %s repaired itself without a leader; all nodes at %s", damaged.id(), digest);
         }
     }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
 import java.nio.file.Files;
@@ -48,13 +50,13 @@ final class FullDiskScenario implements Smoke.Scenario {
                 load.awaitMore(WRITES);
                 NodeProcess second = cluster.awaitLeader();
                 writeLargeValues(second);
-                Smoke.print("  the disk of leader %s is full; %s leads and writes", first.id(), second.id());
+                print("  the disk of leader %s is full; %s leads and writes", first.id(), second.id());
 
                 Files.createFile(full(data, second));
                 cluster.await(
                         "refused writes", () -> cluster.nodes().stream().allMatch(FullDiskScenario::refusesWrites));
                 cluster.nodes().stream().filter(node -> !node.equals(first)).forEach(FullDiskScenario::read);
-                Smoke.print("  the disk of %s is full too; all refuse writes, and reads continue", second.id());
+                print("  the disk of %s is full too; all refuse writes, and reads continue", second.id());
 
                 Files.delete(full(data, first));
                 Files.delete(full(data, second));

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.Scripts;
 import java.nio.file.Path;
@@ -67,7 +69,7 @@ NodeProcess leader = cluster.awaitLeader();
     private static void checkFailOver(List<Long> millis) {
         List<Long> sorted = millis.stream().sorted().toList();
         long median = sorted.get(sorted.size() / 2);
-        Smoke.print("  fail-over, kill of the leader to first acknowledged write: %s ms, median %d ms", sorted, median);
+        print("  fail-over, kill of the leader to first acknowledged write: %s ms, median %d ms", sorted, median);
         if (median >= 2 * ELECTION_TIMEOUT_MILLIS) {
             throw new IllegalStateException(
                     "median fail-over of " + median + " ms, under " + 2 * ELECTION_TIMEOUT_MILLIS + " ms is asked for");
@@ -80,7 +82,7 @@ NodeProcess leader = cluster.awaitLeader();
         target.kill();
         // The killed node may have answered a write that started before its process ended.
         long millis = TimeUnit.NANOSECONDS.toMillis(load.awaitNewWriteNanos() - began);
-        Smoke.print("  killed %s %s, writes again after %d ms", role, target.id(), millis);
+        print("  killed %s %s, writes again after %d ms", role, target.id(), millis);
         TimeUnit.MILLISECONDS.sleep(500);
         target.start();
         cluster.awaitCaughtUp(target);

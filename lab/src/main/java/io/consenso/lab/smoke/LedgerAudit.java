@@ -4,6 +4,7 @@ package io.consenso.lab.smoke;
 
 import static io.consenso.examples.ledger.Ledger.SCHEMA;
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
@@ -156,7 +157,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         for (String account : ACCOUNTS) {
             requireStatement(account, bookings);
         }
-        Smoke.print(
+        print(
                 "  %d bookings in the feed and in the statements, each once; %d transfers refused",
                 bookings.size(), refused.size());
     }

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ final class LedgerMembersScenario implements Smoke.Scenario {
             nodes.start(id, Map.of());
         }
         nodes.awaitCaughtUp(id);
-        Smoke.print(
+        print(
                 "  the disk of leader %s was full; it %s", id, hasHalted ? "halted and was started again" : "went on");
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.PeerId;
 import io.consenso.examples.Protocol;
@@ -86,7 +87,7 @@ final class LedgerPowerScenario implements Smoke.Scenario {
             }
         } while (isEachStep && hasFailed);
         require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
-        Smoke.print(
+        print(
                 "  the power failed at %s of %s",
                 isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
     }

@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.lab.availability.Acknowledgements;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class Load implements AutoCloseable {
         }
         int acknowledged = acknowledgements.count();
         String digest = cluster.awaitSameDigest();
-        Smoke.print("  %,d writes acknowledged, %d unknown; all nodes at %s", acknowledged, unknown, digest);
+        print("  %,d writes acknowledged, %d unknown; all nodes at %s", acknowledged, unknown, digest);
         require(acknowledged >= acknowledgedMin, "too few acknowledged writes: " + acknowledged);
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
@@ -48,7 +50,7 @@ final class LockScenario implements Smoke.Scenario {
             List<Line> lines = file(cluster).lines();
             requireOneWriter(lines);
             long tokens = lines.stream().mapToLong(Line::token).distinct().count();
-            Smoke.print(
+            print(
                     "  %,d lines under %d tokens, never two writers; %d late writes refused",
                     lines.size(), tokens, refused(cluster));
         }
@@ -59,7 +61,7 @@ final class LockScenario implements Smoke.Scenario {
         long began = System.nanoTime();
         cluster.process(holder.writer()).kill();
         Line next = awaitOtherHolder(cluster, holder);
-        print("killed", holder, next, began);
+        printHandOver("killed", holder, next, began);
         cluster.process(holder.writer()).start();
         awaitReturn(cluster, holder, next);
     }
@@ -77,10 +79,10 @@ final class LockScenario implements Smoke.Scenario {
             process.signal("-STOP");
         }
         Line next = awaitOtherHolder(cluster, holder);
-        print("paused", holder, next, began);
+        printHandOver("paused", holder, next, began);
         process.signal("-CONT");
         cluster.await("a refused write of " + holder.writer(), () -> refused(cluster) > refused);
-        Smoke.print("  resumed %s: the file refused its token %d", holder.writer(), holder.token());
+        print("  resumed %s: the file refused its token %d", holder.writer(), holder.token());
         awaitReturn(cluster, holder, next);
     }
 
@@ -89,13 +91,13 @@ final class LockScenario implements Smoke.Scenario {
         long began = System.nanoTime();
         cluster.disconnect(holder.writer());
         Line next = awaitOtherHolder(cluster, holder);
-        print("disconnected", holder, next, began);
+        printHandOver("disconnected", holder, next, began);
         cluster.reconnect();
         awaitReturn(cluster, holder, next);
     }
 
-    private static void print(String fault, Line holder, Line next, long began) {
-        Smoke.print(
+    private static void printHandOver(String fault, Line holder, Line next, long began) {
+        print(
                 "  %s the holder %s (token %d): %s has the lock with token %d after %d ms",
                 fault,
                 holder.writer(),

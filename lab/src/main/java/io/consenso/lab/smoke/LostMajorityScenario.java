@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +33,7 @@ final class LostMajorityScenario implements Smoke.Scenario {
             cluster.awaitLeader();
             load.check(100);
             cluster.addMember(cluster.startNew("d"));
-            Smoke.print("  one node continued, and another one joined; both at %s", cluster.awaitSameDigest());
+            print("  one node continued, and another one joined; both at %s", cluster.awaitSameDigest());
         }
     }
 }

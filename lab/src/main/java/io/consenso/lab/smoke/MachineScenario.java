@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
@@ -77,7 +78,7 @@ final class MachineScenario implements Smoke.Scenario {
                 cluster.await(
                         "a snapshot after the disk has free space again",
                         () -> full.number("snapshot_index") > snapshot);
-                Smoke.print("  %s took a snapshot after its disk had free space again", full.id());
+                print("  %s took a snapshot after its disk had free space again", full.id());
                 load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
@@ -115,7 +116,7 @@ final class MachineScenario implements Smoke.Scenario {
         require(
                 second.timesLogged("another process has it open and listens") > 0,
                 "the second process ended for another reason: " + second.logLines());
-        Smoke.print("  a second process on the directory of %s was refused", node.id());
+        print("  a second process on the directory of %s was refused", node.id());
     }
 
     /** Fills the disk for a while. Returns the index of the node's newest snapshot, which does not change meanwhile. */
@@ -129,7 +130,7 @@ final class MachineScenario implements Smoke.Scenario {
         TimeUnit.SECONDS.sleep(FULL_SECONDS);
         require(node.number("snapshot_index") == snapshot, node.id() + " took a snapshot on a full disk");
         Files.delete(full(data, node));
-        Smoke.print("  the disk of leader %s had not enough space for a snapshot", node.id());
+        print("  the disk of leader %s had not enough space for a snapshot", node.id());
         return snapshot;
     }
 
@@ -153,7 +154,7 @@ final class MachineScenario implements Smoke.Scenario {
         }
         cluster.cutConnections();
         TimeUnit.SECONDS.sleep(1);
-        Smoke.print("  lookups hung for %d s, in which all connections were cut %d times", hangSeconds, cuts);
+        print("  lookups hung for %d s, in which all connections were cut %d times", hangSeconds, cuts);
     }
 
     private static void checkNodes(KvCluster cluster) {
@@ -161,7 +162,7 @@ final class MachineScenario implements Smoke.Scenario {
         for (NodeProcess node : cluster.nodes()) {
             require(backups(node) >= 10, "only " + backups(node) + " backups of " + node.id());
         }
-        Smoke.print(
+        print(
                 "  backups of the data directories: %s",
                 cluster.nodes().stream().map(MachineScenario::backups).toList());
     }
@@ -172,7 +173,7 @@ final class MachineScenario implements Smoke.Scenario {
 
     private static void checkPause(Load load, String when) {
         long millis = load.takeLongestPauseMillis();
-        Smoke.print("  longest pause of writes %s: %d ms", when, millis);
+        print("  longest pause of writes %s: %d ms", when, millis);
         require(millis <= PAUSE_MILLIS_MAX, "writes paused for " + millis + " ms " + when);
     }
 }

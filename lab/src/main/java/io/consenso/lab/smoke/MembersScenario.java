@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.smoke.KvCluster.NewNode;
 import java.nio.file.Path;
@@ -31,30 +33,30 @@ final class MembersScenario implements Smoke.Scenario {
             Load load = new Load(cluster, WRITERS);
             try (load) {
                 cluster.wipe(cluster.nodes().get(0));
-                print("the disk of a founder replaced by an empty one", load);
+                printPause("the disk of a founder replaced by an empty one", load);
                 for (NewNode next : added.subList(0, 3)) {
                     cluster.addMember(next);
                     cluster.removeMember(cluster.nodes().get(0));
                 }
-                print("all three nodes replaced", load);
+                printPause("all three nodes replaced", load);
                 cluster.addMember(added.get(3));
                 cluster.addMember(added.get(4));
                 cluster.removeMember(added.get(0).node());
                 cluster.removeMember(added.get(1).node());
-                print("from three nodes to five and back", load);
+                printPause("from three nodes to five and back", load);
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
                     cluster.move(node);
                 }
-                print("each node restarted at another address", load);
+                printPause("each node restarted at another address", load);
                 cluster.wipe(cluster.nodes().get(0));
-                print("the disk of an added node replaced by an empty one", load);
+                printPause("the disk of an added node replaced by an empty one", load);
                 load.awaitAcknowledged(1_000);
             }
             load.check(1_000);
         }
     }
 
-    private static void print(String step, Load load) {
-        Smoke.print("  %s; longest pause without an acknowledged write: %d ms", step, load.takeLongestPauseMillis());
+    private static void printPause(String step, Load load) {
+        print("  %s; longest pause without an acknowledged write: %d ms", step, load.takeLongestPauseMillis());
     }
 }

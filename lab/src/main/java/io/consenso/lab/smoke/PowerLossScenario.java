@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import io.consenso.lab.process.FaultyDisk;
 import java.nio.file.Files;
@@ -43,7 +45,7 @@ final class PowerLossScenario implements Smoke.Scenario {
                 cluster.stop();
             }
         }
-        Smoke.print("  %d times, all nodes started again with all %d writes", ROUNDS, WRITES);
+        print("  %d times, all nodes started again with all %d writes", ROUNDS, WRITES);
     }
 
     /** Each node has its own seed, so each loses different unsynced data. */

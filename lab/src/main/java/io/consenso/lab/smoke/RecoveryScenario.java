@@ -3,6 +3,7 @@
 package io.consenso.lab.smoke;
 
 import static io.consenso.lab.Checks.require;
+import static io.consenso.lab.Printout.print;
 
 import io.consenso.examples.Protocol;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class RecoveryScenario implements Smoke.Scenario {
         long began = System.nanoTime();
         write(present, WRITES);
         double seconds = (System.nanoTime() - began) / 1e9;
-        Smoke.print("  %,d writes without %s in %.1f s, %,.0f/s", WRITES, absent.id(), seconds, WRITES / seconds);
+        print("  %,d writes without %s in %.1f s, %,.0f/s", WRITES, absent.id(), seconds, WRITES / seconds);
         for (NodeProcess node : present) {
             cluster.await(
                     node.id() + " to compact the log above index " + left,
@@ -65,7 +66,7 @@ final class RecoveryScenario implements Smoke.Scenario {
         absent.start();
         String digest = cluster.awaitSameDigest();
         require(absent.timesLogged("snapshot installed") > 0, absent.id() + " did not recover by a snapshot");
-        Smoke.print(
+        print(
                 "  %s was at index %d and recovered by a snapshot in %.1f s; all nodes at %s",
                 absent.id(), left, (System.nanoTime() - began) / 1e9, digest);
     }
@@ -85,7 +86,7 @@ final class RecoveryScenario implements Smoke.Scenario {
         require(
                 node.timesLogged("restored snapshot at index " + snapshot) > 0,
                 node.id() + " did not restore its checkpoint");
-        Smoke.print(
+        print(
                 "  %s replayed its checkpoint of index %d and the log in %.1f s; all nodes at %s",
                 node.id(), snapshot, (System.nanoTime() - began) / 1e9, digest);
     }

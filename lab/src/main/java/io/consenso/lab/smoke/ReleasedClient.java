@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.lab.Scripts;
 import io.consenso.runtime.Backup;
 import java.io.File;
@@ -42,7 +44,7 @@ final class ReleasedClient {
                 address,
                 backup.toString());
         try (InputStream in = Files.newInputStream(backup)) {
-            Smoke.print(
+            print(
                     "  the released remote client works; its backup ends at entry %d",
                     Backup.verify(in).index());
         }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +42,7 @@ final class SlowLinkScenario implements Smoke.Scenario {
             long began = System.nanoTime();
             absent.start();
             String digest = cluster.awaitSameDigest();
-            Smoke.print("  caught up in %.1f s; all nodes at %s", (System.nanoTime() - began) / 1e9, digest);
+            print("  caught up in %.1f s; all nodes at %s", (System.nanoTime() - began) / 1e9, digest);
             long epochAfter = cluster.awaitLeader().number("epoch");
             if (epochAfter != epoch) {
                 throw new IllegalStateException("the leader of epoch " + epoch + " was lost, now " + epochAfter);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.examples.Protocol;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -42,7 +44,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
             if (cluster.awaitLeader().number("commit_index") < VALUES) {
                 throw new IllegalStateException("not all values went through the log");
             }
-            Smoke.print("  %,d MiB written; all nodes at %s", ((long) VALUES * VALUE_BYTES) >> 20, digest);
+            print("  %,d MiB written; all nodes at %s", ((long) VALUES * VALUE_BYTES) >> 20, digest);
 
             cluster.stop();
             for (Path directory : directories) {
@@ -52,7 +54,7 @@ final class SmallVolumeScenario implements Smoke.Scenario {
             for (NodeProcess node : cluster.nodes()) {
                 cluster.await("a read from " + node.id(), () -> hasValue(node, VALUES - 1));
             }
-            Smoke.print("  all nodes have started on full volumes, and serve reads");
+            print("  all nodes have started on full volumes, and serve reads");
 
             for (Path directory : directories) {
                 volumes.free(directory);

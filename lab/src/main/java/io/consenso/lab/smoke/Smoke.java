@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.Version;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
@@ -166,9 +168,5 @@ public final class Smoke implements Callable<Integer> {
             e.printStackTrace(System.out);
             return false;
         }
-    }
-
-    static void print(String format, Object... args) {
-        System.out.printf(java.util.Locale.ROOT, format + "%n", args);
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke;
 
+import static io.consenso.lab.Printout.print;
+
 import io.consenso.Version;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.ReplicaOptions;
@@ -57,7 +59,7 @@ final class UpgradeScenario implements Smoke.Scenario {
                 upgrade.mixBuilds();
                 upgrade.holdAndGoBack();
                 upgrade.raiseLibrary();
-                Smoke.print(
+                print(
                         "  all nodes upgraded; longest pause without an acknowledged write: %d ms",
                         load.takeLongestPauseMillis());
                 upgrade.startOldBuild();
