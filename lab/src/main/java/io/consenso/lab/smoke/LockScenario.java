@@ -11,6 +11,7 @@ import io.consenso.examples.lock.GuardedFile;
 import io.consenso.examples.lock.GuardedFile.Line;
 import io.consenso.examples.lock.LockService;
 import io.consenso.lab.process.ProcessCluster;
+import io.consenso.lab.process.Scenario;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
  * The process that holds a lock is killed, paused for longer than its lease, and disconnected. Each time another
  * process must get the lock, and the file under the lock must never have two writers.
  */
-final class LockScenario implements Smoke.Scenario {
+final class LockScenario implements Scenario {
     private static final Duration TURN = Duration.ofMillis(1_500);
 
     @Override

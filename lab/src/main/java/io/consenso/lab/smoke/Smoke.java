@@ -7,6 +7,24 @@ import static io.consenso.lab.Printout.print;
 import io.consenso.Version;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.Protocol;
+import io.consenso.lab.process.Scenario;
+import io.consenso.lab.smoke.autopilot.AutopilotScenario;
+import io.consenso.lab.smoke.crowd.CrowdScenario;
+import io.consenso.lab.smoke.kv.DamageScenario;
+import io.consenso.lab.smoke.kv.FullDiskScenario;
+import io.consenso.lab.smoke.kv.KillScenario;
+import io.consenso.lab.smoke.kv.LostMajorityScenario;
+import io.consenso.lab.smoke.kv.MachineScenario;
+import io.consenso.lab.smoke.kv.MembersScenario;
+import io.consenso.lab.smoke.kv.MigrationScenario;
+import io.consenso.lab.smoke.kv.PowerLossScenario;
+import io.consenso.lab.smoke.kv.RecoveryScenario;
+import io.consenso.lab.smoke.kv.SlowLinkScenario;
+import io.consenso.lab.smoke.kv.SmallVolumeScenario;
+import io.consenso.lab.smoke.kv.UpgradeScenario;
+import io.consenso.lab.smoke.ledger.LedgerKillScenario;
+import io.consenso.lab.smoke.ledger.LedgerMembersScenario;
+import io.consenso.lab.smoke.ledger.LedgerPowerScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,34 +97,6 @@ public final class Smoke implements Callable<Integer> {
                 new AutopilotScenario("ledger", isShort));
     }
 
-    /** A test with real nodes. It throws if it fails. */
-    interface Scenario {
-        String name();
-
-        /** Returns whether a short run leaves this scenario out. */
-        default boolean isLong() {
-            return false;
-        }
-
-        /**
-         * Runs the scenario.
-         *
-         * @param launcher the script that starts a node
-         * @param protocol the engine of the nodes
-         * @param data the directory for the nodes' data and logs
-         */
-        void run(Path launcher, Protocol protocol, Path data) throws Exception;
-    }
-
-    /** A scenario lacks something that it needs. That is no failure. */
-    static final class NotRun extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        NotRun(String reason) {
-            super(reason);
-        }
-    }
-
     /** The first argument is the script that starts a node. The others are those of the command line. */
     public static void main(String[] args) {
         Smoke smoke = new Smoke();
@@ -159,7 +149,7 @@ public final class Smoke implements Callable<Integer> {
             DirectoryTree.delete(data);
             print("PASS %s (%.0f s)", name, (System.nanoTime() - began) / 1e9);
             return true;
-        } catch (NotRun e) {
+        } catch (Scenario.NotRun e) {
             DirectoryTree.delete(data);
             print("NOT RUN %s: %s", name, e.getMessage());
             return true;
