@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Status;
 import io.consenso.autopilot.AutopilotOptions;
+import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.runtime.Replica;
 import java.time.Duration;
 import java.util.HashMap;

@@ -4,6 +4,9 @@ package io.consenso.lab.explore;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.lab.explore.check.History;
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.List;
 import java.util.Set;
 

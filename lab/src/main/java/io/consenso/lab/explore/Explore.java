@@ -3,6 +3,7 @@
 package io.consenso.lab.explore;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.explore.check.Violation;
 import io.consenso.testkit.picture.SpaceTimeDiagram;
 import io.consenso.testkit.trace.Trace;
 import java.io.IOException;

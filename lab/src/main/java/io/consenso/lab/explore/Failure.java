@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.lab.explore.check.Violation;
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.Fault;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,9 @@ package io.consenso.lab.explore;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.Fault;
+import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.testkit.simulation.SimulatedNetwork;
 import io.consenso.testkit.trace.FrameLabels;
 import java.time.Duration;

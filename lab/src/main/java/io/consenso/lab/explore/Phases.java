@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.lab.explore.fault.Fault;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.lab.explore.fault.Family;
+import io.consenso.lab.explore.fault.Fault;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

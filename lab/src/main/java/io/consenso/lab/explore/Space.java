@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.DiskFamilies;
+import io.consenso.lab.explore.fault.Family;
+import io.consenso.lab.explore.fault.Fault;
+import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.testkit.trace.Trace;
 import java.util.ArrayList;
 import java.util.Arrays;

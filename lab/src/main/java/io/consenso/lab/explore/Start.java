@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.explore;
 
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.List;
 
 /**

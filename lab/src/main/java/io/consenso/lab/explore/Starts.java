@@ -3,6 +3,7 @@
 package io.consenso.lab.explore;
 
 import io.consenso.PeerId;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

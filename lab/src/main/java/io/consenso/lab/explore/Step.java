@@ -7,6 +7,8 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.runtime.Replica;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;

@@ -3,6 +3,8 @@
 package io.consenso.lab.explore;
 
 import io.consenso.PeerId;
+import io.consenso.lab.explore.fault.Fault;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

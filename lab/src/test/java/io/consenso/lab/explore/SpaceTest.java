@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.consenso.examples.Protocol;
+import io.consenso.lab.explore.fault.Condition;
+import io.consenso.lab.explore.fault.Family;
+import io.consenso.lab.explore.fault.Fault;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

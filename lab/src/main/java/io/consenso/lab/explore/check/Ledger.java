@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import io.consenso.PeerId;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * The one order of the commands of a history, as its replicas have applied them. A command is a unique number, and the
  * state is the number of commands. So every check of an answer takes constant time.
  */
-final class Ledger {
+public final class Ledger {
     private final Consumer<Violation> violations;
     private final Map<Long, Long> commandAt = new HashMap<>();
     private final Map<Long, Long> positionOf = new HashMap<>();
@@ -23,12 +23,12 @@ final class Ledger {
     private final Map<Long, Long> timers = new HashMap<>();
     private long seen;
 
-    Ledger(Consumer<Violation> violations) {
+    public Ledger(Consumer<Violation> violations) {
         this.violations = violations;
     }
 
     /** Returns the highest position that a client has seen. Requests that begin now must not see less. */
-    long seen() {
+    public long seen() {
         return seen;
     }
 
@@ -49,7 +49,7 @@ final class Ledger {
     }
 
     /** Checks the reply to a command. {@code seenBefore} is {@link #seen} at the time of the call. */
-    void written(PeerId peer, long command, long seenBefore, long position) {
+    public void written(PeerId peer, long command, long seenBefore, long position) {
         if (position <= seenBefore || !Objects.equals(commandAt.get(position), command)) {
             violate(
                     Violation.Promise.LINEARIZABILITY,
@@ -60,7 +60,7 @@ final class Ledger {
     }
 
     /** Checks the reply to a query. */
-    void read(PeerId peer, String mode, long seenBefore, long position) {
+    public void read(PeerId peer, String mode, long seenBefore, long position) {
         if (position < seenBefore) {
             violate(
                     Violation.Promise.LINEARIZABILITY,
@@ -71,7 +71,7 @@ final class Ledger {
     }
 
     /** Records that a command has failed with an error that says that it is never applied. */
-    void refused(long command) {
+    public void refused(long command) {
         refused.add(command);
         checkRefusal(command);
     }
@@ -89,14 +89,14 @@ final class Ledger {
     }
 
     /** Returns the commands of the timers that have not fired. */
-    List<Long> unfired() {
+    public List<Long> unfired() {
         return timers.keySet().stream()
                 .filter(command -> !isApplied(command))
                 .sorted()
                 .toList();
     }
 
-    boolean isApplied(long command) {
+    public boolean isApplied(long command) {
         return positionOf.containsKey(command);
     }
 

@@ -1,7 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
+import io.consenso.lab.explore.fault.Nodes;
 import io.consenso.testkit.simulation.CountedStorages;
 
 /**
@@ -10,7 +11,7 @@ import io.consenso.testkit.simulation.CountedStorages;
  * @param number counted from 0
  * @param isRecovered whether it continues the log of the history before
  */
-record History(
+public record History(
         int number,
         Nodes founders,
         boolean isRecovered,

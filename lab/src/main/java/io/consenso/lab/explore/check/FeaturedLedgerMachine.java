@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link LedgerMachine} whose snapshots are directories and whose queries use views. Each command emits its position, and
  * some set a timer with their negated number as the command.
  */
-final class FeaturedLedgerMachine extends LedgerMachine implements DiskState, ViewableState, EffectSource {
+public final class FeaturedLedgerMachine extends LedgerMachine implements DiskState, ViewableState, EffectSource {
     private static final String IMMUTABLE = "origin";
     private static final String CHANGING = "state";
     private static final int COMMANDS_PER_TIMER = 3;
@@ -35,7 +35,7 @@ final class FeaturedLedgerMachine extends LedgerMachine implements DiskState, Vi
     private @Nullable Effects effects;
     private @Nullable Path live;
 
-    FeaturedLedgerMachine(PeerId peer, History history) {
+    public FeaturedLedgerMachine(PeerId peer, History history) {
         super(peer, history);
         this.peer = peer;
         ledger = history.ledger();

@@ -1,11 +1,12 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
-import io.consenso.lab.explore.Violation.Promise;
+import io.consenso.lab.explore.check.Violation.Promise;
+import io.consenso.lab.explore.fault.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

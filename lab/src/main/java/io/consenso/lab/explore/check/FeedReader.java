@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -14,7 +14,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /** Reads the whole feed on the replica of one process. The events of {@link FeaturedLedgerMachine} count from 1. */
-final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
+public final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
     private static final Duration START_INTERVAL = Duration.ofMillis(100);
 
     private final SimulatedCluster<?> cluster;
@@ -24,7 +24,7 @@ final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
     private long last;
 
     /** Subscribes as soon as the replica of the running process has started. */
-    FeedReader(SimulatedCluster<?> cluster, PeerId peer, Consumer<Violation> violations) {
+    public FeedReader(SimulatedCluster<?> cluster, PeerId peer, Consumer<Violation> violations) {
         this.cluster = cluster;
         this.violations = violations;
         node = cluster.node(peer);
@@ -43,7 +43,7 @@ final class FeedReader implements Flow.Subscriber<FeedEvent<Bytes>> {
     }
 
     /** Returns the last event so far. */
-    long last() {
+    public long last() {
         return last;
     }
 

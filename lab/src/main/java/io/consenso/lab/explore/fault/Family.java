@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.fault;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,14 +12,14 @@ import java.util.stream.Stream;
  *
  * @param faults returns the faults of the case with a number from 0 to {@code size}, exclusive
  */
-record Family(String name, long size, LongFunction<List<Fault>> faults) {
+public record Family(String name, long size, LongFunction<List<Fault>> faults) {
     /** Returns the family with one case for each list. */
-    static Family of(String name, List<List<Fault>> cases) {
+    public static Family of(String name, List<List<Fault>> cases) {
         return new Family(name, cases.size(), number -> cases.get((int) number));
     }
 
     /** Returns the family of all sets of this many faults. */
-    static Family choose(String name, List<Fault> faults, int count) {
+    public static Family choose(String name, List<Fault> faults, int count) {
         return new Family(name, binomial(faults.size(), count), number -> {
             List<Fault> chosen = new ArrayList<>();
             long rest = number;
@@ -44,7 +44,7 @@ record Family(String name, long size, LongFunction<List<Fault>> faults) {
     }
 
     /** Returns the cases of all these families. */
-    static Family union(String name, List<Family> parts) {
+    public static Family union(String name, List<Family> parts) {
         return new Family(name, parts.stream().mapToLong(Family::size).sum(), number -> {
             long rest = number;
             int part = 0;
@@ -56,7 +56,7 @@ record Family(String name, long size, LongFunction<List<Fault>> faults) {
     }
 
     /** Returns the cases that combine a case of this family with one of the other. */
-    Family times(Family other) {
+    public Family times(Family other) {
         return new Family(
                 name,
                 Math.multiplyExact(size, other.size),

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
@@ -12,15 +12,15 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Counts commands and reports each one to the ledger of its history. */
-class LedgerMachine implements StateMachine {
+public class LedgerMachine implements StateMachine {
     private final PeerId peer;
     private final History history;
     private long count;
     private long last;
 
     /** A reply: the number of the history, and how many commands the state contains. */
-    record Reply(int history, long position) {
-        static Reply of(Bytes bytes) {
+    public record Reply(int history, long position) {
+        public static Reply of(Bytes bytes) {
             return new Reply((int) (bytes.toLong() >>> 32), bytes.toLong() & 0xFFFFFFFFL);
         }
 
@@ -29,7 +29,7 @@ class LedgerMachine implements StateMachine {
         }
     }
 
-    LedgerMachine(PeerId peer, History history) {
+    public LedgerMachine(PeerId peer, History history) {
         this.peer = peer;
         this.history = history;
     }

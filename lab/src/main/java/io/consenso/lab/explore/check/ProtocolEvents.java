@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Watches the engines of one history. Reports the events that end a phase, before their messages leave. */
-final class ProtocolEvents {
+public final class ProtocolEvents {
     private final Consumer<String> events;
     private final Map<PeerId, Progress> latest = new HashMap<>();
     private final Set<String> reported = new HashSet<>();
@@ -34,47 +34,47 @@ final class ProtocolEvents {
     private long commitIndex;
     private boolean hasHadLeader;
 
-    ProtocolEvents(Membership founders, Consumer<String> events) {
+    public ProtocolEvents(Membership founders, Consumer<String> events) {
         this.committed = founders;
         this.events = events;
     }
 
     /** Returns the newest membership that any replica has known to be committed. */
-    Membership committed() {
+    public Membership committed() {
         return committed;
     }
 
-    boolean hasCommitted() {
+    public boolean hasCommitted() {
         return commitIndex > 0;
     }
 
-    boolean hasHadLeader() {
+    public boolean hasHadLeader() {
         return hasHadLeader;
     }
 
     /** Returns the committed membership, and those that may still follow it because a replica has appended them. */
-    List<Membership> inPlay() {
+    public List<Membership> inPlay() {
         return Stream.concat(Stream.of(committed), uncommitted.stream()).toList();
     }
 
     /** Returns the result of the last poll of this replica's engine; empty if it never had one. */
-    Optional<Progress> progress(PeerId peer) {
+    public Optional<Progress> progress(PeerId peer) {
         return Optional.ofNullable(latest.get(peer));
     }
 
     /** Treats all replicas as if they had never had an engine, because they must form the group again. */
-    void forgetReplicas() {
+    public void forgetReplicas() {
         latest.clear();
     }
 
     /** Reports an event unless it was reported before. */
-    void once(String event) {
+    public void once(String event) {
         if (reported.add(event)) {
             events.accept(event);
         }
     }
 
-    <M> EngineFactory<M> watch(EngineFactory<M> factory) {
+    public <M> EngineFactory<M> watch(EngineFactory<M> factory) {
         return ForwardingEngine.around(factory, (boot, engine) -> new ForwardingEngine<M>(engine) {
             @Override
             public Ready<M> poll() {

@@ -1,8 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.fault;
 
-import io.consenso.lab.explore.Condition.Kind;
+import io.consenso.lab.explore.fault.Condition.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * @param conditions all conditions of the subject
  */
-record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) {
+public record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) {
     /** The messages that carry entries. */
     private static final Set<String> ENTRIES = Set.of("Append", "Accept", "LearnReply");
 
@@ -34,7 +34,7 @@ record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) {
      * A replica loses its disk. Until then, another one may not have met it. The last entries of a third one, the holder,
      * may have reached only the lost disk. The holder goes down with the loss, or soon after it.
      */
-    Family lost(String name) {
+    public Family lost(String name) {
         List<Family> parts = new ArrayList<>();
         for (int phase = 0; phase < phases; phase++) {
             for (Nodes lost : nodes.each()) {
@@ -54,7 +54,7 @@ record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) {
      * As {@link #lost}, but the replica and the holder are cut off from the others, for long enough to elect one of them.
      * The partition ends when the holder goes down.
      */
-    Family split(String name) {
+    public Family split(String name) {
         List<Family> parts = new ArrayList<>();
         for (int from = 0; from < phases; from++) {
             for (Nodes lost : nodes.each()) {
@@ -82,7 +82,7 @@ record DiskFamilies(Nodes nodes, int phases, List<Condition> conditions) {
     }
 
     /** A replica loses its disk, and gets it back later. Another one may be down until then, or from then on. */
-    Family returning(String name) {
+    public Family returning(String name) {
         List<Family> parts = new ArrayList<>();
         for (int phase = 0; phase < phases; phase++) {
             for (Nodes lost : nodes.each()) {

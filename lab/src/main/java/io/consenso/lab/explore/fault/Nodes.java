@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.fault;
 
 import io.consenso.PeerId;
 import java.util.ArrayList;
@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A set of the nodes n1, n2 and so on. Bit 0 stands for n1. */
-record Nodes(int bits) {
-    static final Nodes NONE = new Nodes(0);
+public record Nodes(int bits) {
+    public static final Nodes NONE = new Nodes(0);
 
     private static final List<PeerId> PEERS =
             IntStream.rangeClosed(1, 9).mapToObj(Nodes::name).toList();
@@ -21,16 +21,16 @@ record Nodes(int bits) {
         return PeerId.of("n" + number);
     }
 
-    static Nodes of(int... numbers) {
+    public static Nodes of(int... numbers) {
         return new Nodes(Arrays.stream(numbers).map(number -> 1 << (number - 1)).reduce(0, (a, b) -> a | b));
     }
 
-    static Nodes of(PeerId peer) {
+    public static Nodes of(PeerId peer) {
         return PEERS.contains(peer) ? new Nodes(1 << PEERS.indexOf(peer)) : NONE;
     }
 
     /** Returns n1 up to this number. */
-    static Nodes first(int count) {
+    public static Nodes first(int count) {
         return new Nodes((1 << count) - 1);
     }
 
@@ -42,31 +42,31 @@ record Nodes(int bits) {
                 .toArray());
     }
 
-    static PeerId peer(int number) {
+    public static PeerId peer(int number) {
         return PEERS.get(number - 1);
     }
 
-    boolean contains(PeerId peer) {
+    public boolean contains(PeerId peer) {
         return (bits & of(peer).bits) != 0;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return bits == 0;
     }
 
-    int size() {
+    public int size() {
         return Integer.bitCount(bits);
     }
 
-    Nodes with(Nodes other) {
+    public Nodes with(Nodes other) {
         return new Nodes(bits | other.bits);
     }
 
-    Nodes without(Nodes other) {
+    public Nodes without(Nodes other) {
         return new Nodes(bits & ~other.bits);
     }
 
-    List<PeerId> peers() {
+    public List<PeerId> peers() {
         List<PeerId> peers = new ArrayList<>();
         for (int rest = bits; rest != 0; rest &= rest - 1) {
             peers.add(PEERS.get(Integer.numberOfTrailingZeros(rest)));
@@ -75,12 +75,12 @@ record Nodes(int bits) {
     }
 
     /** Returns a set for each node. */
-    List<Nodes> each() {
+    public List<Nodes> each() {
         return peers().stream().map(Nodes::of).toList();
     }
 
     /** Returns all subsets, the empty one first. */
-    List<Nodes> subsets() {
+    public List<Nodes> subsets() {
         return IntStream.rangeClosed(0, bits)
                 .filter(subset -> (subset & ~bits) == 0)
                 .mapToObj(Nodes::new)
@@ -88,7 +88,7 @@ record Nodes(int bits) {
     }
 
     /** Returns the set in which each node is replaced by the one at its position in the list. */
-    Nodes renamed(List<Nodes> names) {
+    public Nodes renamed(List<Nodes> names) {
         int renamed = 0;
         for (int rest = bits; rest != 0; rest &= rest - 1) {
             renamed |= names.get(Integer.numberOfTrailingZeros(rest)).bits;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.fault;
 
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
  * @param from the first phase
  * @param until the first phase without the condition, or {@link #END}
  */
-record Fault(Condition condition, int from, int until) implements Comparable<Fault> {
+public record Fault(Condition condition, int from, int until) implements Comparable<Fault> {
     /** The condition holds until everything is repaired at the end of the case. */
-    static final int END = Integer.MAX_VALUE;
+    public static final int END = Integer.MAX_VALUE;
 
     private static final Comparator<Fault> ORDER = Comparator.comparingInt(Fault::from)
             .thenComparingInt(Fault::until)
@@ -27,12 +27,12 @@ record Fault(Condition condition, int from, int until) implements Comparable<Fau
             + ")(?:/(?<others>" + NODES + "))?@(?<from>\\d{1,3})(?<lasts>-(?<until>\\d{1,3})?)?");
 
     /** Returns a fault that lasts as given, or that happens once if its condition does not last. */
-    static Fault of(Condition condition, int from, int until) {
+    public static Fault of(Condition condition, int from, int until) {
         return new Fault(condition, from, condition.kind().lasts ? until : from + 1);
     }
 
     /** Throws {@link IllegalArgumentException} if the text is not a fault. */
-    static Fault parse(String text) {
+    public static Fault parse(String text) {
         Matcher parts = TEXT.matcher(text);
         Condition.Kind kind = Arrays.stream(Condition.Kind.values())
                 .filter(known -> parts.matches() && known.name().equalsIgnoreCase(parts.group("kind")))
@@ -58,11 +58,11 @@ record Fault(Condition condition, int from, int until) implements Comparable<Fau
                 + "' is not a fault such as down:n3@2-7, cut:n1/n2,n3@4-, lose:Accept:n1/n2@0-1 or empty:n4@7");
     }
 
-    boolean holdsIn(int phase) {
+    public boolean holdsIn(int phase) {
         return from <= phase && phase < until;
     }
 
-    Fault renamed(List<Nodes> names) {
+    public Fault renamed(List<Nodes> names) {
         return new Fault(condition.renamed(names), from, until);
     }
 

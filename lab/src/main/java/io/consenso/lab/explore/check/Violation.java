@@ -1,12 +1,12 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.check;
 
 import java.util.Locale;
 
 /** A broken promise. Two violations of the same promise count as the same failure when a case is reduced. */
-record Violation(Promise promise, String details) {
-    enum Promise {
+public record Violation(Promise promise, String details) {
+    public enum Promise {
         /** All replicas apply the same commands in the same order, so none that was acknowledged is lost. */
         DURABILITY,
         LINEARIZABILITY,

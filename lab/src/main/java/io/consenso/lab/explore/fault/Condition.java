@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.lab.explore;
+package io.consenso.lab.explore.fault;
 
 import io.consenso.PeerId;
 import java.util.Comparator;
@@ -14,13 +14,13 @@ import java.util.Locale;
  * @param others the receivers; none for a condition of replicas
  * @param message the kind of message that is lost; empty for other conditions
  */
-record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
-    static final Comparator<Condition> ORDER = Comparator.comparing(Condition::kind)
+public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
+    public static final Comparator<Condition> ORDER = Comparator.comparing(Condition::kind)
             .thenComparingInt(condition -> condition.nodes.bits())
             .thenComparingInt(condition -> condition.others.bits())
             .thenComparing(Condition::message);
 
-    enum Kind {
+    public enum Kind {
         /** The power is off. */
         DOWN(true),
         /** Frames from and to the replica are delayed. */
@@ -53,42 +53,42 @@ record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         LOSE(true);
 
         /** The ways to lose a disk. */
-        static final List<Kind> LOSSES = List.of(EMPTY, REJOIN, CONFIRM, REPLACE);
+        public static final List<Kind> LOSSES = List.of(EMPTY, REJOIN, CONFIRM, REPLACE);
 
         /** Whether the condition holds for whole phases. The others happen when a phase begins. */
-        final boolean lasts;
+        public final boolean lasts;
 
         Kind(boolean lasts) {
             this.lasts = lasts;
         }
 
-        boolean isOfLinks() {
+        public boolean isOfLinks() {
             return this == CUT || this == MUTE || this == LOSE;
         }
     }
 
-    static Condition of(Kind kind, Nodes nodes) {
+    public static Condition of(Kind kind, Nodes nodes) {
         return new Condition(kind, nodes, Nodes.NONE, "");
     }
 
     /** Returns a condition of links. The sides of a cut get a fixed order, so that equal cuts are equal. */
-    static Condition of(Kind kind, Nodes from, Nodes to, String message) {
+    public static Condition of(Kind kind, Nodes from, Nodes to, String message) {
         return kind == Kind.CUT && to.bits() < from.bits()
                 ? new Condition(kind, to, from, message)
                 : new Condition(kind, from, to, message);
     }
 
-    static Condition cut(Nodes one, Nodes other) {
+    public static Condition cut(Nodes one, Nodes other) {
         return of(Kind.CUT, one, other, "");
     }
 
     /** Returns whether frames in this direction are affected. */
-    boolean covers(PeerId from, PeerId to) {
+    public boolean covers(PeerId from, PeerId to) {
         return (nodes.contains(from) && others.contains(to))
                 || (kind == Kind.CUT && nodes.contains(to) && others.contains(from));
     }
 
-    Condition renamed(List<Nodes> names) {
+    public Condition renamed(List<Nodes> names) {
         return of(kind, nodes.renamed(names), others.renamed(names), message);
     }
 
