@@ -39,7 +39,10 @@ public final class Acknowledgements {
 
     /** Returns when the first write was acknowledged that has begun at this time or later. */
     public synchronized OptionalLong firstBegunSince(long begunNanos) {
-        return writes.stream().filter(write -> write.begunNanos() >= begunNanos).mapToLong(Write::atNanos).min();
+        return writes.stream()
+                .filter(write -> write.begunNanos() >= begunNanos)
+                .mapToLong(Write::atNanos)
+                .min();
     }
 
     public synchronized int count() {

@@ -184,8 +184,8 @@ final class RunningLoad implements AutoCloseable {
                     retry(() -> old.getKey().read(reader)).equals(old.getValue()),
                     "what has survived a recovery has changed since");
         }
-        return "linearizable: " + acknowledgements.count() + " acknowledged writes, "
-                + survivors.size() + " recoveries";
+        return "linearizable: " + acknowledgements.count() + " acknowledged writes, " + survivors.size()
+                + " recoveries";
     }
 
     private <T> T retry(Attempt<T> attempt) throws InterruptedException {

@@ -37,7 +37,12 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
 
     /** Waits for a leader and returns its number. */
     int leader() throws InterruptedException {
-        return find("a leader", () -> IntStream.range(0, BenchGroup.SIZE).boxed().filter(member -> is(member, BenchServer.Status::isLeader)).findFirst());
+        return find(
+                "a leader",
+                () -> IntStream.range(0, BenchGroup.SIZE)
+                        .boxed()
+                        .filter(member -> is(member, BenchServer.Status::isLeader))
+                        .findFirst());
     }
 
     /** Returns the number of commands that a running replica has applied. */
@@ -47,7 +52,10 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
 
     /** Waits until a replica has applied this number of commands. */
     void awaitApplied(int member, long commands) throws InterruptedException {
-        await("replica " + member + " to catch up", Duration.ofMillis(2), () -> is(member, status -> status.applied() >= commands));
+        await(
+                "replica " + member + " to catch up",
+                Duration.ofMillis(2),
+                () -> is(member, status -> status.applied() >= commands));
     }
 
     private boolean is(int member, Predicate<BenchServer.Status> expected) {
@@ -61,9 +69,8 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
 
     /** Begins to measure the CPU time of all replicas. */
     CpuTime cpuTime() throws IOException {
-        return new CpuTime(processes().stream()
-                .map(node -> node.process().toHandle())
-                .toList());
+        return new CpuTime(
+                processes().stream().map(node -> node.process().toHandle()).toList());
     }
 
     /** Returns the number of bytes that all replicas have sent to disks, or 0 if the system does not count them. */

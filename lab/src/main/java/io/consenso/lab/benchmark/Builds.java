@@ -76,8 +76,8 @@ final class Builds {
         if (classPath.isPresent()) {
             Path classes = directory.resolve("classes");
             for (String name : PACKAGES) {
- copyPackage(name, Files.createDirectories(classes.resolve(name)));
-}
+                copyPackage(name, Files.createDirectories(classes.resolve(name)));
+            }
             command.set(command.indexOf("-cp") + 1, classes + File.pathSeparator + classPath.get());
         }
         return command;

@@ -49,7 +49,9 @@ final class GroupsLoad {
     static Result run(GroupsSystem system, List<Group> groups, int inFlight, int warmUpSeconds, int seconds)
             throws IOException, InterruptedException {
         byte[] command = new byte[COMMAND_BYTES];
-        try (RealLoad load = RealLoad.counted(Math.max(inFlight, groups.size()), writer -> groups.get(writer % groups.size()).write(command))) {
+        try (RealLoad load = RealLoad.counted(
+                Math.max(inFlight, groups.size()),
+                writer -> groups.get(writer % groups.size()).write(command))) {
             GroupsLoad run = new GroupsLoad(system, groups, load);
             run.watch(warmUpSeconds);
             return new Result(run.measure(seconds), run.curve);

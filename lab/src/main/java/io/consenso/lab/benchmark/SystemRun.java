@@ -221,7 +221,10 @@ public final class SystemRun {
             cluster.node(leader).signal(signal);
             one.resume();
             other.resume();
-            cluster.await("a new leader", Duration.ofMillis(1), () -> one.hasSucceededSince(start) || other.hasSucceededSince(start));
+            cluster.await(
+                    "a new leader",
+                    Duration.ofMillis(1),
+                    () -> one.hasSucceededSince(start) || other.hasSucceededSince(start));
             print(test, 0, 0, "s", (System.nanoTime() - start) / 1e9);
         }
         cluster.node(leader).kill();

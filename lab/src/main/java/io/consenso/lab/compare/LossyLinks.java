@@ -37,10 +37,6 @@ final class LossyLinks implements Comparison {
     Figures measure(ComparedEngine engine, boolean inOrder, int percent, Effort effort) {
         LinkOptions links = Trials.LINKS.withInOrder(inOrder).withLoss(percent / 100.0);
         return Trials.figures(
-                engine,
-                VOTERS,
-                links,
-                effort,
-                cluster -> Trials.underLoad(cluster, CLIENTS, effort, () -> {}));
+                engine, VOTERS, links, effort, cluster -> Trials.underLoad(cluster, CLIENTS, effort, () -> {}));
     }
 }

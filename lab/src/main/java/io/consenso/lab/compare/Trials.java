@@ -50,7 +50,8 @@ final class Trials {
     }
 
     /** Measures the group under the load of these clients. The disturbance runs after a tenth of the measured time. */
-    static Figures underLoad(SimulatedCluster<RegisterMachine> cluster, int clients, Effort effort, Runnable disturbance) {
+    static Figures underLoad(
+            SimulatedCluster<RegisterMachine> cluster, int clients, Effort effort, Runnable disturbance) {
         Simulation simulation = cluster.simulation();
         SimulatedLoad load = SimulatedLoad.atLeader(cluster, clients);
         simulation.run(WARM_UP);
@@ -58,7 +59,10 @@ final class Trials {
         simulation.after(effort.measured().dividedBy(10), disturbance);
         simulation.run(effort.measured());
         return new Figures(
-                load.answers().stream().skip(early).map(answer -> answer.atNanos() - answer.begunNanos()).toList(),
+                load.answers().stream()
+                        .skip(early)
+                        .map(answer -> answer.atNanos() - answer.begunNanos())
+                        .toList(),
                 effort.measured());
     }
 

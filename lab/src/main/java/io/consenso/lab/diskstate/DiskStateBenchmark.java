@@ -192,7 +192,8 @@ public final class DiskStateBenchmark implements Callable<Integer> {
     }
 
     private static long writtenBytes() throws IOException {
-        return MachineCounters.writtenBytes(ProcessHandle.current()).orElseThrow(() -> new IOException("only Linux counts the written bytes"));
+        return MachineCounters.writtenBytes(ProcessHandle.current())
+                .orElseThrow(() -> new IOException("only Linux counts the written bytes"));
     }
 
     private Bytes randomPut() {

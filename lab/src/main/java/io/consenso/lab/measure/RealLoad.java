@@ -67,7 +67,8 @@ public final class RealLoad implements AutoCloseable {
     /** Throws {@link IllegalStateException} unless the load is closed and all its writes have succeeded. */
     public void requireSuccess() {
         if (writers.getCount() > 0 || failed() > 0) {
-            throw new IllegalStateException(failed + " writes have failed, " + writers.getCount() + " have not ended", lastFailure);
+            throw new IllegalStateException(
+                    failed + " writes have failed, " + writers.getCount() + " have not ended", lastFailure);
         }
     }
 

@@ -51,15 +51,21 @@ public final class SimulatedLoad {
     /** Starts clients that know the leader, and write without a pause. */
     public static SimulatedLoad atLeader(SimulatedCluster<RegisterMachine> cluster, int clients) {
         Bytes command = RegisterMachine.put("register", "x".repeat(100));
-        IntFunction<PeerId> leader = failures -> cluster.leader().orElse(cluster.peers().get(0));
-        return new SimulatedLoad(cluster, clients, new Policy(leader, number -> command, Duration.ZERO, Duration.ofMillis(10), Optional.empty()));
+        IntFunction<PeerId> leader =
+                failures -> cluster.leader().orElse(cluster.peers().get(0));
+        return new SimulatedLoad(
+                cluster,
+                clients,
+                new Policy(leader, number -> command, Duration.ZERO, Duration.ofMillis(10), Optional.empty()));
     }
 
     /** Starts one client that tries the next replica after a failure, or after 200 ms without an answer. */
     public static SimulatedLoad probing(SimulatedCluster<RegisterMachine> cluster, Duration thinkTime) {
-        IntFunction<PeerId> inTurn = failures -> cluster.peers().get(failures % cluster.peers().size());
+        IntFunction<PeerId> inTurn =
+                failures -> cluster.peers().get(failures % cluster.peers().size());
         LongFunction<Bytes> command = number -> RegisterMachine.put("probe", Long.toString(number));
-        return new SimulatedLoad(cluster, 1, new Policy(inTurn, command, thinkTime, thinkTime, Optional.of(Duration.ofMillis(200))));
+        return new SimulatedLoad(
+                cluster, 1, new Policy(inTurn, command, thinkTime, thinkTime, Optional.of(Duration.ofMillis(200))));
     }
 
     /** Returns a view of all answers so far, in their order. */
@@ -87,12 +93,13 @@ public final class SimulatedLoad {
         void send(long begunNanos) {
             long attempt = ++turn;
             PeerId replica = policy.replica().apply(failures);
-            var unused = cluster.propose(replica, policy.command().apply(attempt)).whenComplete((reply, failure) -> {
-                if (failure == null) {
-                    answers.add(new Answer(begunNanos, simulation.now()));
-                }
-                end(attempt, begunNanos, failure == null);
-            });
+            var unused = cluster.propose(replica, policy.command().apply(attempt))
+                    .whenComplete((reply, failure) -> {
+                        if (failure == null) {
+                            answers.add(new Answer(begunNanos, simulation.now()));
+                        }
+                        end(attempt, begunNanos, failure == null);
+                    });
             policy.timeout().ifPresent(timeout -> simulation.after(timeout, () -> end(attempt, begunNanos, false)));
         }
 

@@ -71,7 +71,9 @@ public class ProcessCluster<P extends LocalProcess> implements AutoCloseable {
     /** Returns how many lines of the log contain the text. */
     public static long timesLogged(LocalProcess process, String text) {
         try {
-            return process.logLines().stream().filter(line -> line.contains(text)).count();
+            return process.logLines().stream()
+                    .filter(line -> line.contains(text))
+                    .count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -102,7 +104,8 @@ public class ProcessCluster<P extends LocalProcess> implements AutoCloseable {
 
     /** Opens a link from this founder to each other one, and returns the {@link #peers} as it must know them. */
     public final String linkedPeers(String from) {
-        return peers(to -> to.equals(from) ? address(to) : LOOPBACK + ":" + link(to, Long.MAX_VALUE, List.of(from, to)));
+        return peers(
+                to -> to.equals(from) ? address(to) : LOOPBACK + ":" + link(to, Long.MAX_VALUE, List.of(from, to)));
     }
 
     /** Opens a link through which all others can reach a process, and returns its port. */

@@ -118,7 +118,8 @@ final class LockScenario implements Scenario {
                 lines.get(lines.size() - 1).token());
     }
 
-    private static Line awaitOtherHolder(ProcessCluster<?> cluster, Line before) throws IOException, InterruptedException {
+    private static Line awaitOtherHolder(ProcessCluster<?> cluster, Line before)
+            throws IOException, InterruptedException {
         return await(cluster, "another holder", line -> !line.writer().equals(before.writer()), before.token());
     }
 
@@ -131,9 +132,11 @@ final class LockScenario implements Scenario {
     /** Waits for a line with a higher token that fulfils the condition. */
     private static Line await(ProcessCluster<?> cluster, String what, Predicate<Line> condition, long token)
             throws IOException, InterruptedException {
-        return cluster.find(what, () -> file(cluster).lines().stream()
-                .filter(line -> line.token() > token && condition.test(line))
-                .findFirst());
+        return cluster.find(
+                what,
+                () -> file(cluster).lines().stream()
+                        .filter(line -> line.token() > token && condition.test(line))
+                        .findFirst());
     }
 
     private static GuardedFile file(ProcessCluster<?> cluster) {
@@ -142,7 +145,9 @@ final class LockScenario implements Scenario {
 
     /** Returns how many writes the file refused. */
     private static long refused(ProcessCluster<?> cluster) {
-        return cluster.processes().stream().mapToLong(node -> ProcessCluster.timesLogged(node, "REFUSED")).sum();
+        return cluster.processes().stream()
+                .mapToLong(node -> ProcessCluster.timesLogged(node, "REFUSED"))
+                .sum();
     }
 
     /** Throws {@link IllegalStateException} unless tokens only increase and each token has one writer. */

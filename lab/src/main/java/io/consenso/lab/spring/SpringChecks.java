@@ -66,7 +66,8 @@ public final class SpringChecks {
         return check("three processes in local mode are caught with job and lock at once", () -> {
             shops.startLocalOnes();
             awaitReady();
-            shops.await("an overlap of the job", () -> Run.overlap(shops.runs(JOB)).isPresent());
+            shops.await(
+                    "an overlap of the job", () -> Run.overlap(shops.runs(JOB)).isPresent());
             shops.await("an overlap under the lock", () -> {
                 exportInAll();
                 return Run.overlap(shops.runs(LOCKED)).isPresent();
@@ -103,7 +104,8 @@ public final class SpringChecks {
         for (ShopProcess process : shops.processes()) {
             order(process);
         }
-        Answer refused = shops.processes().get(0).send("POST", "/orders?count=5000").join();
+        Answer refused =
+                shops.processes().get(0).send("POST", "/orders?count=5000").join();
         require(refused.status() == 409, "an order beyond the stock got " + refused);
         for (ShopProcess process : shops.processes()) {
             requireStock(process, process.get("/stock"));

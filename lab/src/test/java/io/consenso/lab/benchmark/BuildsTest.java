@@ -37,7 +37,9 @@ class BuildsTest {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 used.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
                         .results()
-                        .forEach(name -> assertThat(classes.resolve(name.group())).as("used by %s", file).isNotEmptyDirectory());
+                        .forEach(name -> assertThat(classes.resolve(name.group()))
+                                .as("used by %s", file)
+                                .isNotEmptyDirectory());
             }
         }
     }

@@ -28,7 +28,8 @@ class ProcessClusterTest {
     @Test
     void aWaitEndsWithWhatItHasFoundOrSaysWhatIsMissing() throws Exception {
         try (var cluster = new ProcessCluster<>(directory, Duration.ofMinutes(1), SHORT)) {
-            Iterator<Optional<String>> looks = List.of(Optional.<String>empty(), Optional.of("b")).iterator();
+            Iterator<Optional<String>> looks =
+                    List.of(Optional.<String>empty(), Optional.of("b")).iterator();
             assertThat(cluster.find("a leader", looks::next)).isEqualTo("b");
         }
         try (var cluster = new ProcessCluster<>(directory, SHORT, SHORT)) {

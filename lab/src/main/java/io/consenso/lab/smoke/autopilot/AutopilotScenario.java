@@ -208,8 +208,7 @@ public record AutopilotScenario(String example, boolean isShort) implements Scen
             startEmpty(lost);
             for (int ordinal : THREE) {
                 Pod pod = pods.pod(ordinal);
-                pods.await(
-                        pod.id() + " to say why", () -> pod.readiness().contains("the majority is lost"));
+                pods.await(pod.id() + " to say why", () -> pod.readiness().contains("the majority is lost"));
             }
             load.ask("lost 4");
             pods.stop(THREE);

@@ -80,7 +80,8 @@ final class Pods extends ProcessCluster<Pod> {
             String ip = nextIp();
             InetSocketAddress peers = new InetSocketAddress(ip, ports.get(0));
             InetSocketAddress http = new InetSocketAddress(ip, ports.get(1));
-            add(new Pod(id(ordinal), command(ordinal, ip), log(id(ordinal)), peers, http)).start();
+            add(new Pod(id(ordinal), command(ordinal, ip), log(id(ordinal)), peers, http))
+                    .start();
         }
         publishNames();
     }
@@ -180,7 +181,6 @@ final class Pods extends ProcessCluster<Pod> {
     }
 
     private void replace(String name, List<String> lines) throws IOException {
-        Files.move(
-                Files.write(path(name + ".next"), lines), path(name), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.write(path(name + ".next"), lines), path(name), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -48,7 +48,8 @@ public final class CrowdScenario implements Scenario {
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         try (var cluster = new ProcessCluster<LocalProcess>(data, TIMEOUT, Duration.ofMillis(50));
-                NettyTransport transport = NettyTransport.client(FOUNDERS.stream().map(cluster::address).toArray(String[]::new));
+                NettyTransport transport = NettyTransport.client(
+                        FOUNDERS.stream().map(cluster::address).toArray(String[]::new));
                 Client modest = Client.open(transport, CrowdedNode.GROUP)) {
             FOUNDERS.forEach(id -> cluster.add(process(cluster, id, protocol)));
             cluster.start();
@@ -57,7 +58,8 @@ public final class CrowdScenario implements Scenario {
     }
 
     private static LocalProcess process(ProcessCluster<?> cluster, String id, Protocol protocol) {
-        List<String> arguments = new ArrayList<>(List.of(id, protocol.word(), cluster.path(id).toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of(id, protocol.word(), cluster.path(id).toString()));
         FOUNDERS.forEach(each -> arguments.add(Integer.toString(cluster.port(each))));
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -n 1024 && exec \"$@\"", "sh"));
         command.addAll(ProcessCluster.java(CrowdedNode.class, arguments, "-XX:+ExitOnOutOfMemoryError"));

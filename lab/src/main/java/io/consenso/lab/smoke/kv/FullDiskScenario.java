@@ -35,7 +35,10 @@ public final class FullDiskScenario implements Scenario {
         FaultyDisk disk = FaultyDisk.compile(launcher, data);
         try (KvCluster cluster = new KvCluster(launcher, protocol, data, List.of())) {
             for (NodeProcess node : cluster.nodes()) {
-                disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
+                disk.start(
+                        node,
+                        cluster.path(node.id()),
+                        Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", "0"));
             }
             cluster.awaitLeader();
             Load load = new Load(cluster, 3);

@@ -43,11 +43,15 @@ public final class KillScenario implements Scenario {
             try (load) {
                 for (int i = 0; i < KILLS; i++) {
                     TimeUnit.MILLISECONDS.sleep(500);
-NodeProcess leader = cluster.awaitLeader();
+                    NodeProcess leader = cluster.awaitLeader();
                     if (i % 2 == 0) {
                         failOverMillis.add(kill(cluster, load, "leader", leader));
                     } else {
-                        kill(cluster, load, "follower", followers(cluster, leader).get(i / 2 % 2));
+                        kill(
+                                cluster,
+                                load,
+                                "follower",
+                                followers(cluster, leader).get(i / 2 % 2));
                     }
                 }
                 TimeUnit.SECONDS.sleep(1);

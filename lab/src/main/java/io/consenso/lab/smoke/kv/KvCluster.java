@@ -52,24 +52,31 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
     }
 
     /** Creates a cluster whose last node is connected to the others by a link with this rate. */
-    static KvCluster withSlowLink(Path launcher, Protocol protocol, Path data, List<String> flags, long bytesPerSecond) {
+    static KvCluster withSlowLink(
+            Path launcher, Protocol protocol, Path data, List<String> flags, long bytesPerSecond) {
         // The node with the smaller id connects, so all connections of the last one go through the port that the others
         // know.
-        BiFunction<KvCluster, String, String> address =
-                (cluster, id) -> LOOPBACK + ":" + (id.equals("c") ? cluster.link(id, bytesPerSecond) : cluster.port(id));
+        BiFunction<KvCluster, String, String> address = (cluster, id) ->
+                LOOPBACK + ":" + (id.equals("c") ? cluster.link(id, bytesPerSecond) : cluster.port(id));
         return new KvCluster(words(launcher), protocol, data, flags, Map.of(), address);
     }
 
     /** Creates a cluster whose nodes use host names, and whose connections can be cut. */
     static KvCluster withHostNames(List<String> launcher, Protocol protocol, Path data, List<String> flags)
             throws IOException {
-        String names = FOUNDERS.stream().map(id -> LOOPBACK + " " + id + ".smoke\n").collect(Collectors.joining());
+        String names =
+                FOUNDERS.stream().map(id -> LOOPBACK + " " + id + ".smoke\n").collect(Collectors.joining());
         Map<String, HostsFile> hosts = new HashMap<>();
         for (String id : FOUNDERS) {
             hosts.put(id, new HostsFile(data.resolve(id + ".hosts"), names));
         }
         return new KvCluster(
-                launcher, protocol, data, flags, hosts, (cluster, id) -> id + ".smoke:" + cluster.link(id, Long.MAX_VALUE));
+                launcher,
+                protocol,
+                data,
+                flags,
+                hosts,
+                (cluster, id) -> id + ".smoke:" + cluster.link(id, Long.MAX_VALUE));
     }
 
     /** @param address returns where the others reach a founder */
@@ -257,6 +264,8 @@ final class KvCluster extends ProcessCluster<NodeProcess> {
 
     @Override
     protected String describe() {
-        return members.stream().map(node -> "\n  " + node.id() + " " + node.info()).collect(Collectors.joining("", "; nodes:", ""));
+        return members.stream()
+                .map(node -> "\n  " + node.id() + " " + node.info())
+                .collect(Collectors.joining("", "; nodes:", ""));
     }
 }

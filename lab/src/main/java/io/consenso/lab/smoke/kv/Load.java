@@ -21,7 +21,9 @@ final class Load implements AutoCloseable {
     /** Starts the clients. They use all processes that the cluster has now, also those that are no members yet. */
     Load(KvCluster cluster, int clients) {
         this.cluster = cluster;
-        List<Supplier<Jedis>> nodes = cluster.processes().stream().<Supplier<Jedis>>map(node -> node::connect).toList();
+        List<Supplier<Jedis>> nodes = cluster.processes().stream()
+                .<Supplier<Jedis>>map(node -> node::connect)
+                .toList();
         for (int i = 0; i < clients; i++) {
             Writer writer = new Writer(i, nodes, acknowledgements);
             writers.add(writer);
@@ -45,7 +47,9 @@ final class Load implements AutoCloseable {
     /** Waits for a write that begins from now on, and returns the time of its acknowledgement. */
     long awaitNewWriteNanos() throws InterruptedException {
         long now = System.nanoTime();
-        return cluster.find("a new write", () -> acknowledgements.firstBegunSince(now).stream().boxed().findFirst());
+        return cluster.find(
+                "a new write",
+                () -> acknowledgements.firstBegunSince(now).stream().boxed().findFirst());
     }
 
     /** Returns the longest time without an acknowledged write since the last call. */

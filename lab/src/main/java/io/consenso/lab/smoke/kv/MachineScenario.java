@@ -64,7 +64,10 @@ public final class MachineScenario implements Scenario {
                 List.of("--snapshot-bytes", Integer.toString(KEYS_PER_SNAPSHOT * VALUE_BYTES), "--free-bytes-min=0");
         try (KvCluster cluster = KvCluster.withHostNames(command, protocol, data, flags)) {
             for (NodeProcess node : cluster.nodes()) {
-                disk.start(node, cluster.path(node.id()), Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", Long.toString(FREE_BYTES)));
+                disk.start(
+                        node,
+                        cluster.path(node.id()),
+                        Map.of("FAULTY_FULL", full(data, node).toString(), "FAULTY_SPACE", Long.toString(FREE_BYTES)));
             }
             write(cluster.awaitLeader(), KEYS);
             Load load = new Load(cluster, CLIENTS);

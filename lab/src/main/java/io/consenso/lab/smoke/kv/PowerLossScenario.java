@@ -50,12 +50,14 @@ public final class PowerLossScenario implements Scenario {
     }
 
     /** Each node has its own seed, so each loses different unsynced data. */
-    private static void losePower(KvCluster cluster, FaultyDisk disk, int firstSeed)
-            throws Exception {
+    private static void losePower(KvCluster cluster, FaultyDisk disk, int firstSeed) throws Exception {
         Path powerOff = cluster.path("power-off");
         int seed = firstSeed;
         for (NodeProcess node : cluster.nodes()) {
-            disk.start(node, cluster.path(node.id()), Map.of("FAULTY_SEED", Integer.toString(seed++), "FAULTY_POWER_OFF", powerOff.toString()));
+            disk.start(
+                    node,
+                    cluster.path(node.id()),
+                    Map.of("FAULTY_SEED", Integer.toString(seed++), "FAULTY_POWER_OFF", powerOff.toString()));
         }
         try (Jedis jedis = cluster.awaitLeader().connect()) {
             for (int i = 0; i < WRITES; i++) {

@@ -124,7 +124,9 @@ final class Writer implements Runnable {
             if (e instanceof JedisConnectionException || (kind == Kind.COMMAND && error.startsWith("UNKNOWN"))) {
                 unknown += kind == Kind.COMMAND ? 1 : 0;
             } else {
-                require(error.startsWith("CLUSTERDOWN") || error.startsWith("TRYAGAIN"), "a " + kind + " fails with " + error);
+                require(
+                        error.startsWith("CLUSTERDOWN") || error.startsWith("TRYAGAIN"),
+                        "a " + kind + " fails with " + error);
                 audit.refused(id);
             }
             useNextNode();

@@ -104,8 +104,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
         } catch (ExecutionException e) {
             ConsensusException failure = expected(e);
             boolean isRejected = failure instanceof ConsensusException.Rejected;
-            require(
-                    !isRejected || String.valueOf(failure.getMessage()).contains("too little"), failure.toString());
+            require(!isRejected || String.valueOf(failure.getMessage()).contains("too little"), failure.toString());
             if (isRejected || !failure.mayBeApplied()) {
                 refused.add(transfer.note());
             }
@@ -163,7 +162,8 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
     }
 
     /** Checks the feed against the acknowledged bookings, the notes of refused transfers, and the standing order. */
-    static void requireEachOnce(List<Booking> bookings, Set<Booking> acknowledged, Set<String> refused, long orderMillis) {
+    static void requireEachOnce(
+            List<Booking> bookings, Set<Booking> acknowledged, Set<String> refused, long orderMillis) {
         require(new HashSet<>(bookings).containsAll(acknowledged), "an acknowledged transfer is not in the feed");
         Set<Transfer> seen = new HashSet<>();
         long number = 0;
@@ -178,8 +178,7 @@ final class LedgerAudit implements Flow.Subscriber<FeedEvent<Booking>>, AutoClos
                 require(seen.add(booking.transfer()), "a transfer was applied twice: " + booking);
                 // The accounts are opened before the order is set, and after it is cancelled.
                 boolean isOpening = booking.transfer().from().isEmpty();
-                require(
-                        isOpening || booking.timeMillis() < dueMillis, "the standing order is late at " + booking);
+                require(isOpening || booking.timeMillis() < dueMillis, "the standing order is late at " + booking);
             }
         }
     }

@@ -51,7 +51,6 @@ public final class LedgerMembersScenario implements Scenario {
             nodes.start(id, Map.of());
         }
         nodes.awaitCaughtUp(id);
-        print(
-                "  the disk of leader %s was full; it %s", id, hasHalted ? "halted and was started again" : "went on");
+        print("  the disk of leader %s was full; it %s", id, hasHalted ? "halted and was started again" : "went on");
     }
 }

@@ -88,9 +88,7 @@ public final class LedgerPowerScenario implements Scenario {
             }
         } while (isEachStep && hasFailed);
         require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
-        print(
-                "  the power failed at %s of %s",
-                isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
+        print("  the power failed at %s of %s", isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
     }
 
     /**
