@@ -116,6 +116,7 @@ final class Pods extends ProcessCluster<Pod> {
     /** Sends SIGTERM to all at once, and requires that they end. */
     void stop(int... ordinals) throws IOException, InterruptedException {
         stop(IntStream.of(ordinals).mapToObj(this::pod).toList());
+        // They have ended, so this only withdraws their names.
         kill(ordinals);
     }
 
