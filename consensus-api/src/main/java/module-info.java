@@ -1,8 +1,21 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The core of the replicated state machine. Contains the interfaces for applications, storage adapters, transports and
- * consensus protocols, and the runtime that runs a protocol.
+ * The API and the runtime of a replicated state machine. Each job has one way:
+ *
+ * <ul>
+ *   <li>Write a state machine: extend {@link io.consenso.TypedStateMachine}, or its short form {@link
+ *       io.consenso.SimpleStateMachine}. For a state on disk, extend {@code RocksStateMachine}.
+ *   <li>Open a storage: pass {@code RocksStorage.at} to {@link io.consenso.runtime.Node}.
+ *   <li>Start a group: {@link io.consenso.autopilot.Autopilot}. It also replaces lost disks.
+ *   <li>Call it: {@link io.consenso.TypedGroup}, from a {@link io.consenso.runtime.Replica} or a {@link
+ *       io.consenso.client.Client}.
+ *   <li>Administer it: {@link io.consenso.GroupAdmin}.
+ *   <li>Wrap a part: {@link io.consenso.forwarding.ForwardingState}, {@link io.consenso.forwarding.ForwardingTransport} or
+ *       {@link io.consenso.forwarding.ForwardingStorage}.
+ * </ul>
+ *
+ * <p>The packages {@code spi} and {@code engine} are for authors of transports, storages and protocols.
  */
 @SuppressWarnings("module") // the testkit and the engines are compiled later
 module io.consenso.api {
@@ -18,8 +31,11 @@ module io.consenso.api {
     exports io.consenso.engine.parts.internal to
             io.consenso.paxos,
             io.consenso.raft;
+    exports io.consenso.forwarding;
     exports io.consenso.runtime;
     exports io.consenso.runtime.internal.wire to
             io.consenso.testkit;
     exports io.consenso.spi;
+
+    uses io.consenso.autopilot.WantedMembersProvider;
 }

@@ -18,6 +18,9 @@ module io.consenso.transport.netty {
 
     exports io.consenso.transport.netty;
 
+    provides io.consenso.autopilot.WantedMembersProvider with
+            io.consenso.transport.netty.internal.provider.DnsProvider;
+
     // Generated protobuf messages use reflection, for example in toString.
     opens io.consenso.transport.netty.proto to
             com.google.protobuf;

@@ -6,4 +6,7 @@ module io.consenso.kubernetes {
     requires static org.jspecify;
 
     exports io.consenso.kubernetes;
+
+    provides io.consenso.autopilot.WantedMembersProvider with
+            io.consenso.kubernetes.internal.StatefulSetProvider;
 }

@@ -3,7 +3,7 @@
 package io.consenso;
 
 /**
- * An application's state, replicated semi-actively (leader-follower). Every replica executes every command in the same
+ * Advanced: an application's state, replicated semi-actively (leader-follower). Every replica executes every command in the same
  * order. For each command, the leader makes a decision, which is logged with the command. The decision contains what
  * {@link #apply} needs but replicas cannot compute deterministically, such as a reply from another service, a new key
  * or a scheduling choice.

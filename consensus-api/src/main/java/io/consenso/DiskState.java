@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Keeps a replicated state in files. Implement it beside any style of replication, or use {@link DiskStateMachine}.
+ * Advanced: keeps a replicated state in files, for another database than that of {@code RocksStateMachine}. Implement it
+ * beside any style of replication, or use {@link DiskStateMachine}.
  *
  * <p>The replica owns the live directory. At each start, and when it installs the snapshot of a peer, it builds the
  * directory anew from the newest snapshot, and then applies the log after it. So the state needs no write-ahead log, no

@@ -5,7 +5,10 @@ package io.consenso;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** An actively replicated state in files. It needs snapshots as streams only if its group has had them before. */
+/**
+ * Advanced: an actively replicated state in files, for another database than that of {@code RocksStateMachine}. It needs
+ * snapshots as streams only if its group has had them before.
+ */
 public interface DiskStateMachine extends StateMachine, DiskState {
     /** Called only below the version {@link #directoriesFrom}. */
     @Override

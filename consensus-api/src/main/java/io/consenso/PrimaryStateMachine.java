@@ -5,7 +5,7 @@ package io.consenso;
 import java.util.List;
 
 /**
- * An application's state, replicated passively (primary-backup). The leader is the primary: it executes each request
+ * Advanced: an application's state, replicated passively (primary-backup). The leader is the primary: it executes each request
  * and computes an update of the state. The update is logged, and every replica, including the primary, applies it.
  * Execution may be slow and need not be deterministic. Applying an update must be deterministic.
  *

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /**
- * An application's state, replicated in one of three styles. This interface contains what the styles have in common:
+ * Advanced: an application's state, replicated in one of three styles. This interface contains what the styles have in common:
  * queries, snapshots and session expiry. The subinterfaces define how commands change the state:
  *
  * <ul>
@@ -19,7 +19,7 @@ import java.util.Optional;
  *       update.
  * </ul>
  *
- * <p>All replicas of a group must use the same style. A replica that reads an entry of another style halts.
+ * <p>Most applications extend {@link TypedStateMachine} and need none of these types. All replicas of a group must use the same style. A replica that reads an entry of another style halts.
  */
 public sealed interface ReplicatedState permits StateMachine, DecidingStateMachine, PrimaryStateMachine {
     /**
@@ -75,7 +75,7 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
 
     /**
      * Returns this object if it implements the type: {@link DiskState}, {@link ViewableState} or {@link EffectSource}. A
-     * state that wraps another one overrides this method to offer the features of that one.
+     * state that wraps another one must offer the features of that one, as {@code ForwardingState} does.
      */
     default <T> Optional<T> feature(Class<T> type) {
         return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();

@@ -6,6 +6,8 @@ package io.consenso;
  * An application's state, replicated actively: every replica executes the same commands in the same order (Schneider,
  * 1990, "Implementing fault-tolerant services using the state machine approach").
  *
+ * <p>Applications extend {@link TypedStateMachine}. Implement this interface only to work on the bytes themselves.
+ *
  * <p><b>Threads.</b> All methods are called one at a time, and each call sees the changes of the previous ones. Only
  * {@link Snapshot#writeTo} runs concurrently. The state machine needs no locks. Other code must not access it.
  * Successive calls may run on different threads, so do not keep state in a {@code ThreadLocal}.

@@ -31,6 +31,16 @@ public final class TypedGroup<C, Q, R, E> {
         return call(schema.commands(), command, group::propose);
     }
 
+    /** Submits a command that needs this version of the group; see {@link GroupCalls#propose(Bytes, int)}. */
+    public CompletableFuture<R> propose(C command, int version) {
+        return call(schema.commands(), command, bytes -> group.propose(bytes, version));
+    }
+
+    /** Submits a linearizable query without content, which {@link SimpleStateMachine#answer()} answers. */
+    public CompletableFuture<R> query() {
+        return decoded(group.query(Bytes.EMPTY, ReadMode.LINEARIZABLE));
+    }
+
     /** Submits a linearizable query. */
     public CompletableFuture<R> query(Q query) {
         return query(query, ReadMode.LINEARIZABLE);
@@ -52,6 +62,11 @@ public final class TypedGroup<C, Q, R, E> {
         return group.feedEnd();
     }
 
+    /** Returns a position that includes all answered commands, for {@link ReadMode#atLeast(GroupPosition)}. */
+    public GroupPosition position() {
+        return group.position();
+    }
+
     private <T> CompletableFuture<R> call(Codec<T> codec, T request, Function<Bytes, CompletableFuture<Bytes>> submit) {
         Bytes encoded;
         try {
@@ -59,6 +74,10 @@ public final class TypedGroup<C, Q, R, E> {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return MappedFuture.of(submit.apply(encoded), schema.replies()::decode);
+        return decoded(submit.apply(encoded));
+    }
+
+    private CompletableFuture<R> decoded(CompletableFuture<Bytes> reply) {
+        return MappedFuture.of(reply, schema.replies()::decode);
     }
 }

@@ -8,6 +8,9 @@ import java.util.Objects;
  * A {@link StateMachine} that takes and returns the application's own types. The rules of that interface hold. A command
  * that cannot be decoded is rejected with the same message on every replica.
  *
+ * <p>Extend {@link SimpleStateMachine} if you need neither events nor several kinds of queries, and {@code
+ * RocksStateMachine} for a state on disk.
+ *
  * @param <C> the commands
  * @param <Q> the queries
  * @param <R> the replies to commands and queries

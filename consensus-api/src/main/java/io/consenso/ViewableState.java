@@ -3,8 +3,9 @@
 package io.consenso;
 
 /**
- * Lets queries run beside commands. Implement it beside any style of replication. The replica then passes queries to a
- * {@link StateView} instead of {@link ReplicatedState#query}, on other threads and in parallel, in every {@link ReadMode}.
+ * Advanced: lets queries run beside commands, as those of {@code RocksStateMachine} do. Implement it beside any style of
+ * replication. The replica then passes queries to a {@link StateView} instead of {@link ReplicatedState#query}, on other
+ * threads and in parallel, in every {@link ReadMode}.
  */
 public interface ViewableState {
     /**

@@ -25,6 +25,7 @@ class PackageLineTest {
     private static final List<String> LINE = List.of(
             "io.consenso",
             "io.consenso.spi..",
+            "io.consenso.forwarding",
             "io.consenso.internal",
             "io.consenso.engine.proto..",
             "io.consenso.engine",

@@ -97,6 +97,7 @@ final class Actions {
         return step instanceof Step.Found || (leads && (step instanceof Step.Change || step instanceof Step.HandOver));
     }
 
+    @SuppressWarnings("deprecation") // a step is based on what this leader knows, so it must not reach the next one
     private CompletableFuture<Optional<String>> begin(Step step) {
         CompletableFuture<?> done = CompletableFuture.completedFuture(true);
         try {

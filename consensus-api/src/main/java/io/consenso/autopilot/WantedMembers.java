@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 
 /**
  * Says which members a group should have. It must name the intended members, not those that happen to run: the {@link
@@ -19,6 +20,35 @@ public interface WantedMembers {
      * block. While it throws or returns no member, the autopilot changes nothing.
      */
     Map<PeerId, String> read() throws IOException;
+
+    /**
+     * Returns the source that a setting names. Does not read it yet.
+     *
+     * <ul>
+     *   <li>{@code a=one:7000, b=two:7000}: this {@linkplain #of list}.
+     *   <li>{@code file:PATH}: the list in a {@linkplain #file file}.
+     *   <li>{@code dns:NAME}: the SRV records of a name. Needs {@code consensus-transport-netty}.
+     *   <li>{@code statefulset:NAME:PORT}: the pods of a StatefulSet. Needs {@code consensus-kubernetes}.
+     *   <li>The scheme of another {@link WantedMembersProvider}.
+     * </ul>
+     *
+     * <p>If the result is {@link AutoCloseable}, as that of a StatefulSet is, close it after the autopilot.
+     *
+     * @throws IllegalArgumentException if the text is none of these, or its provider is missing
+     * @throws IOException if the source cannot be used in this process, such as a StatefulSet outside a pod
+     */
+    static WantedMembers parse(String source) throws IOException {
+        return MemberSources.parse(source, OptionalInt.empty());
+    }
+
+    /**
+     * Does the same as {@link #parse(String)}, but also accepts {@code statefulset:NAME}.
+     *
+     * @param port the port of the members if the source names none; usually that of this process
+     */
+    static WantedMembers parse(String source, int port) throws IOException {
+        return MemberSources.parse(source, OptionalInt.of(port));
+    }
 
     /**
      * Returns the members in a text such as {@code a=one:7000, b=two:7000}.

@@ -5,6 +5,7 @@ package io.consenso.client;
 import com.google.protobuf.ByteString;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
+import io.consenso.GroupAdmin;
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -28,15 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Inspects and changes a group from another process. Get it from {@link Client#admin}. Changes behave and fail like
- * those of {@link io.consenso.runtime.Replica}, and may take up to ten minutes while the leader confirms that it works
- * on them. If it is silent for the request timeout, they fail with {@code OutcomeUnknown}. With TLS, all operations
- * except those that read the status need the certificate of an administrator.
+ * The {@link GroupAdmin} of another process, which also inspects the members and takes backups. Get it from {@link
+ * Client#admin}. Changes may take up to ten minutes while the leader confirms that it works on them. With TLS, all
+ * operations except those that read the status need the certificate of an administrator.
  *
  * <p>It is enough to reach one member. After half a second, that one forwards the calls for the leader and for the other
  * members, if both have version 3 of the library. Thread-safe.
  */
-public final class Admin {
+public final class Admin implements GroupAdmin {
     private static final int CHUNK_BYTES_MIN = 16 << 10;
     private static final int CHUNK_BYTES_FIRST = 128 << 10;
     private static final int CHUNK_BYTES_MAX = 1 << 20;
@@ -94,7 +94,7 @@ public final class Admin {
                         .map(reply -> IdentityCodec.decode(reply.getIdentity())));
     }
 
-    /** Returns the members that the leader knows. */
+    @Override
     public CompletableFuture<Membership> members() {
         CompletableFuture<MemberStatus> status = status(Detour.TO_LEADER, timeout);
         CompletableFuture<Membership> members = status.thenApply(MemberStatus::membership);
@@ -102,12 +102,12 @@ public final class Admin {
         return members;
     }
 
-    /** Changes the members. Derive the argument from {@link #members}. */
+    @Override
     public CompletableFuture<Membership> changeMembership(Membership requested) {
         return change(requested, false);
     }
 
-    /** Changes the members although too few of the requested voters answer. */
+    @Override
     public CompletableFuture<Membership> forceMembership(Membership requested) {
         return change(requested, true);
     }
@@ -127,12 +127,12 @@ public final class Admin {
                 answer -> MembershipCodec.decode(answer.reply().getValue()));
     }
 
-    /** Takes back a member that runs with an empty storage, or with an old copy of its storage. */
+    @Override
     public CompletableFuture<Membership> replaceStorage(PeerId member) {
         return change(ClientRequest.newBuilder().setReplaceStorage(member.value()));
     }
 
-    /** Hands leadership over. The future completes with this voter when it leads. */
+    @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return client.call(
                 ClientRequest.newBuilder().setTransferTo(to.value()), Detour.TO_LEADER, timeout, answer -> to);

@@ -14,6 +14,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.Version;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.remote.GroupDirectory;
@@ -151,7 +152,18 @@ public final class Client implements GroupCalls, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command) {
-        Request<Bytes> request = commands.request(command, host.nanoTime() + timeoutNanos);
+        return propose(command, Version.FIRST.application());
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>If the leader has not reported this version yet, the client asks it first, and later commands wait for that round
+     * trip. A leader of release 0.3 or older reports none, so a command with a version above 1 then fails, too.
+     */
+    @Override
+    public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        Request<Bytes> request = commands.request(command, version, host.nanoTime() + timeoutNanos);
         submissions.add(request);
         return request.future;
     }
@@ -216,6 +228,7 @@ public final class Client implements GroupCalls, AutoCloseable {
     }
 
     /** Returns {@link #index} together with its history, for {@link ReadMode#atLeast(GroupPosition)}. */
+    @Override
     public GroupPosition position() {
         long index = index();
         return identity().map(used -> new GroupPosition(used, index)).orElse(GroupPosition.ZERO);

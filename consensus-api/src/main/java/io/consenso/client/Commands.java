@@ -34,6 +34,7 @@ final class Commands {
 
     private final Routes routes;
     private final Completions completions;
+    private final VersionCheck versions;
     private final OpenSession open;
     private final Backoff opening = Backoff.ofRequest();
     private final Backoff inquiry = Backoff.ofRequest();
@@ -53,14 +54,19 @@ final class Commands {
     /** A command without a reply. */
     private final class Pending extends Request<Bytes> {
         private final Bytes command;
+        private final int version;
         private final long deadlineNanos;
+
+        /** From {@link VersionCheck#nextNumber}. */
+        private long number;
 
         /** Waits here if it arrives before the results of earlier commands. */
         private @Nullable ClientResult result;
 
-        Pending(Bytes command, long deadlineNanos) {
+        Pending(Bytes command, int version, long deadlineNanos) {
             super(command.length());
             this.command = command;
+            this.version = version;
             this.deadlineNanos = deadlineNanos;
         }
 
@@ -91,6 +97,7 @@ final class Commands {
     Commands(Routes routes, Completions completions, ClientOptions options, RandomGenerator random) {
         this.routes = routes;
         this.completions = completions;
+        versions = new VersionCheck(routes);
         open = OpenSession.newBuilder()
                 .setNonceHigh(random.nextLong())
                 .setNonceLow(random.nextLong())
@@ -108,8 +115,8 @@ final class Commands {
     }
 
     /** Returns a request that has not begun. Any thread. */
-    Request<Bytes> request(Bytes command, long deadlineNanos) {
-        return new Pending(command, deadlineNanos);
+    Request<Bytes> request(Bytes command, int version, long deadlineNanos) {
+        return new Pending(command, version, deadlineNanos);
     }
 
     private void add(Pending command, long nowNanos) {
@@ -117,6 +124,7 @@ final class Commands {
         if (isIdle() && (!isOpen || (nowNanos - usedAtNanos) / 1_000_000 > open.getTtlMillis() / 2)) {
             reopen();
         }
+        command.number = versions.nextNumber();
         unsent.add(command);
     }
 
@@ -124,6 +132,7 @@ final class Commands {
         isOpen = false;
         openId = routes.nextId();
         opening.reset();
+        versions.reset();
     }
 
     /** Sends what is due. */
@@ -162,8 +171,11 @@ final class Commands {
             inquiry.restart(nowNanos);
         }
         long first = sent.end();
-        for (Pending next = unsent.poll(); next != null; next = unsent.poll()) {
-            if (next.bytes <= session.getCommandBytesMax()) {
+        while (!unsent.isEmpty() && !awaitsVersion(unsent.element())) {
+            Pending next = unsent.remove();
+            if (!versions.allows(next.version)) {
+                next.fail(versions.refusal(next.version));
+            } else if (next.bytes <= session.getCommandBytesMax()) {
                 sent.add(next);
             } else {
                 next.fail(new ConsensusException.TooLarge("a command of " + next.bytes + " bytes, at most "
@@ -171,6 +183,14 @@ final class Commands {
             }
         }
         sendFrom(first);
+        if (!unsent.isEmpty()) {
+            versions.ask(nowNanos);
+        }
+    }
+
+    /** Later commands wait behind such a one, so that they keep their order. */
+    private boolean awaitsVersion(Pending command) {
+        return !versions.allows(command.version) && !versions.isAnswered(command.number);
     }
 
     /** Asks for late results instead of repeating the commands, so that a slow group does not log them twice. */
@@ -221,6 +241,7 @@ final class Commands {
         if (isClosing || !leader.equals(Optional.of(from))) {
             return;
         }
+        versions.receive(reply);
         boolean answersOpen = !isOpen && reply.getId() == openId;
         if (reply.hasResults() && reply.getResults().getSession() == session.getSession()) {
             onResults(reply.getResults(), nowNanos);

@@ -76,6 +76,11 @@ final class Routes {
         return leader;
     }
 
+    /** Returns the version of the application in the last answer of the leader; 0 if it has reported none. */
+    int leaderVersion() {
+        return leader.map(answers::get).map(Location::getApplicationVersion).orElse(0);
+    }
+
     Optional<PeerId> member(PeerId id) {
         return find(location -> location.getSelf().equals(id.value()));
     }

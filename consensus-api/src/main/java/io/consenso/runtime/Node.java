@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * try (Node node = Node.start(NettyTransport.bind(self, addresses), RocksStorage.at(directory));
- *         Replica counter = node.replica("counter").engine(Raft.engine()).stateMachine(new Counter()).start()) {
- *     counter.propose(Bytes.ofLong(1)).get();
+ *         Autopilot autopilot = Autopilot.start(
+ *                 node.replica("counter").engine(Raft.engine()).stateMachine(counter), wantedMembers)) {
+ *     autopilot.replica().typed(counter.schema()).propose(1L).get();
  * }
  * }</pre>
  *

@@ -9,6 +9,7 @@ import io.consenso.Divergence;
 import io.consenso.EffectSource;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.GroupAdmin;
 import io.consenso.GroupCalls;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
@@ -44,7 +45,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a replicated group. Create it with {@link Node#replica}.
+ * One member of a replicated group. Describe it with {@link Node#replica}, and start it with {@code Autopilot.start}. If you
+ * manage the members by hand, call {@link Builder#start} instead.
  *
  * <p>Thread-safe. Callbacks may call it, too.
  *
@@ -57,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  * completes within 300 ms after its deadline, even if the state machine or up to seven callbacks never return. Only
  * {@link #close()} waits for running code.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
 public final class Replica implements GroupCalls, AutoCloseable {
     private final Node node;
     private final String group;
@@ -74,6 +77,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * may share the transport and the storage. The caller closes them after the replicas.
      *
      * @deprecated Use {@link Node#replica}.
+     * @hidden
      */
     @Deprecated
     public static Builder builder() {
@@ -99,6 +103,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * Submits a command that only replicas with this {@link ReplicaOptions.Builder#version} or a newer one understand.
      * Fails with {@link ConsensusException.NotSupported} until all members of the group do.
      */
+    @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
         int common = running.version().application();
         return version <= common
@@ -178,67 +183,51 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Hands leadership over to another voter. Call it on the leader, or use {@link #admin}. The future completes when
-     * {@code to} leads, and at once if it already does. Commands wait meanwhile, usually for a few round trips.
+     * Does the same as {@link GroupAdmin#transferLeadership}, but only on the leader.
      *
-     * <p>If {@code to} cannot take over, the future fails with {@link ConsensusException.NotLeader}, and this replica
-     * goes on as leader. The message contains the reason, and {@link ConsensusException.NotLeader#leader()} tells which
-     * replica leads. This takes at most an election timeout, in which commands wait. If {@code to} does not answer or
-     * needs a snapshot, the future fails at once. After a timeout, {@code to} may still take over shortly afterwards.
+     * @deprecated Use {@code admin().transferLeadership}, which works on every member.
+     * @hidden
      */
+    @Deprecated
     public CompletableFuture<Void> transferLeadership(PeerId to) {
         return running.transferLeadership(to);
     }
 
     /**
-     * Changes the members of the group: any number of them at once. Call it on the leader, or use {@link #admin}.
-     * Derive the membership from the current one:
+     * Does the same as {@link GroupAdmin#changeMembership}, but only on the leader.
      *
-     * <pre>{@code
-     * Membership now = replica.status().membership();
-     * replica.changeMembership(now.without(old).withVoter(other, "host:port")).get();
-     * }</pre>
-     *
-     * <p>A new member is a replica that was started with {@link Builder#join}. It receives the state first and votes when
-     * it has caught up. Commands continue meanwhile. The future completes with the new members when they are in force.
-     *
-     * <p>If the future fails with {@link ConsensusException.ChangeRefused} or {@link ConsensusException.NotLeader}, the
-     * members are unchanged. This happens if they have changed since {@code requested} was derived, if a new member does
-     * not answer, or if the requested voters that answer are no majority.
-     *
-     * <p>After {@link ConsensusException.OutcomeUnknown}, {@link #status()} shows how far the change is. The group
-     * completes it without further calls. If the status shows no change, the change may still begin later, until the
-     * voters have changed in another way. As long as the new members have not caught up, another change replaces it.
+     * @deprecated Use {@code admin().changeMembership}, which works on every member.
+     * @hidden
      */
+    @Deprecated
     public CompletableFuture<Membership> changeMembership(Membership requested) {
         return running.changeMembership(requested, false);
     }
 
     /**
-     * Does the same as {@link #changeMembership}, but also begins the change if too few of the requested voters answer. The
-     * future completes when enough of them have returned. Until then, the old voters continue to decide.
+     * Does the same as {@link GroupAdmin#forceMembership}, but only on the leader.
+     *
+     * @deprecated Use {@code admin().forceMembership}, which works on every member.
+     * @hidden
      */
+    @Deprecated
     public CompletableFuture<Membership> forceMembership(Membership requested) {
         return running.changeMembership(requested, true);
     }
 
     /**
-     * Replaces the lost storage of a member. First start the member with an empty storage and otherwise as always. It
-     * waits. Then call this method on the leader. The group removes the member with the lost storage, and adds it with the
-     * new one as the same kind of member. The future completes when the member takes part again.
-     *
-     * <p>If the future fails with {@link ConsensusException.ChangeRefused} or {@link ConsensusException.NotLeader}, the
-     * members are unchanged. This happens if the member does not answer or still has its storage. After {@link
-     * ConsensusException.OutcomeUnknown}, {@link #status()} shows the members. If the member is still one of them, call
-     * this method again, otherwise add it with {@link #changeMembership}.
+     * Does the same as {@link GroupAdmin#replaceStorage}, but only on the leader.
      *
      * @throws IllegalArgumentException if the peer is not a member, or if the group cannot do without it
+     * @deprecated Use {@code admin().replaceStorage}, which works on every member.
+     * @hidden
      */
+    @Deprecated
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
         return running.replaceStorage(peer);
     }
 
-    /** Returns calls that change the members and the leader, and that also work if this replica does not lead. */
+    /** Returns the {@link GroupAdmin}, which changes the members and the leader. It works on every member. */
     public ReplicaAdmin admin() {
         return new ReplicaAdmin(running);
     }
@@ -249,7 +238,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /**
-     * Returns the node of this replica, for its metrics. A replica of the deprecated {@link #builder()} has a node of
+     * Returns the node of this replica, for its metrics. A replica of the deprecated {@code builder()} has a node of
      * its own.
      */
     public Node node() {
@@ -282,6 +271,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * @param founders from {@link Membership#of}. Only this replica, if its storage contains a restored backup
      * @throws IllegalArgumentException if the founders do not suit this replica or its options
      * @throws IllegalStateException if the replica was started in another way
+     * @hidden Only the autopilot needs it.
      */
     public void found(Membership founders) {
         running.found(founders);
@@ -290,12 +280,14 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /**
      * Sets or clears a line for operators that says what the group waits for. It appears in {@code consenso status}, and
      * after the problem in {@link #health}. It does not change whether the replica is ready.
+     *
+     * @hidden Only the autopilot needs it.
      */
     public void advise(Optional<String> advice) {
         running.advise(advice);
     }
 
-    /** Returns the line of {@link #advise}, which the autopilot sets. */
+    /** Returns a line for operators that says what the autopilot waits for. */
     public Optional<String> advice() {
         return running.advice();
     }
@@ -309,7 +301,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return awaitsFounding;
     }
 
-    /** Sets the result of {@link #awaitsFounding}, as the autopilot does. */
+    /**
+     * Sets the result of {@link #awaitsFounding}.
+     *
+     * @hidden Only the autopilot needs it.
+     */
     public void setAwaitsFounding(boolean awaits) {
         awaitsFounding = awaits;
     }
@@ -337,6 +333,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     /** Returns a position that includes all commands that this replica has applied, for {@link ReadMode#atLeast}. */
+    @Override
     public GroupPosition position() {
         return running.position();
     }
@@ -351,7 +348,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
         return running.health();
     }
 
-    /** Does the same as {@link #health}, but the problem is not followed by the {@link #advice}. */
+    /**
+     * Does the same as {@link #health}, but the problem is not followed by the {@link #advice}.
+     *
+     * @hidden Only the autopilot needs it.
+     */
     public Health healthWithoutAdvice() {
         return running.healthWithoutAdvice();
     }
@@ -443,7 +444,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
         /**
-         * Joins an existing group instead of forming one. The replica waits until {@link Replica#changeMembership} adds
+         * Joins an existing group instead of forming one. The replica waits until {@link GroupAdmin#changeMembership} adds
          * it. It needs no list of members, because the group tells it. Set it at every start.
          */
         public Builder join() {
@@ -455,6 +456,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
          * Leaves open whether this replica joins a group or forms one. With the data of a member, it returns to its group.
          * Otherwise it waits until it is added, as with {@link #join}, or until {@link Replica#found} is called. A restored
          * backup waits only for the latter.
+         *
+         * @hidden Only the autopilot needs it.
          */
         public Builder joinOrFound() {
             settings.mayFound = true;
@@ -468,9 +471,9 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
         /**
-         * Sets the state machine. Its type selects the style of replication, which must be the same on all members:
-         * {@link StateMachine} (active), {@link DecidingStateMachine} (semi-active) or {@link PrimaryStateMachine}
-         * (passive). Required, except for a witness, which ignores it. Only the replica may use it from now on.
+         * Sets the state machine, usually a {@link io.consenso.TypedStateMachine}. Its {@linkplain ReplicatedState style of
+         * replication} must be the same on all members. Required, except for a witness, which ignores it. Only the replica
+         * may use it from now on.
          */
         public Builder stateMachine(ReplicatedState replicated) {
             settings.state = Objects.requireNonNull(replicated);
@@ -501,9 +504,13 @@ public final class Replica implements GroupCalls, AutoCloseable {
         }
 
         /**
-         * Lets this voter ask the leader for {@link Replica#replaceStorage} if it starts with an empty storage, and
+         * Lets this voter ask the leader for {@link GroupAdmin#replaceStorage} if it starts with an empty storage, and
          * the group knows another one. The other voters must be able to decide without it.
+         *
+         * @deprecated Start the replica with {@code Autopilot.start}, or call {@link GroupAdmin#replaceStorage}.
+         * @hidden
          */
+        @Deprecated
         public Builder replaceLostStorage(boolean lost) {
             settings.replaceLostStorage = lost;
             return this;

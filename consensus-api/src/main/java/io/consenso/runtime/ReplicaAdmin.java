@@ -4,6 +4,7 @@ package io.consenso.runtime;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.GroupAdmin;
 import io.consenso.MappedFuture;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -17,53 +18,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Changes a group through any of its members, which forwards each call to the leader. Get it from {@link Replica#admin}.
+ * The {@link GroupAdmin} of a member, which forwards each call to the leader. Get it from {@link Replica#admin}.
  *
- * <pre>{@code
- * ReplicaAdmin admin = replica.admin();
- * admin.changeMembership(admin.members().get().withVoter(d, "host:port")).get();
- * }</pre>
- *
- * <p>The leader executes a call at most once. Calls behave and fail like those of {@link Replica} on the leader. They also
- * fail with {@link ConsensusException.NotLeader} if no leader takes them within the request timeout, and at once if the
- * leader has a version of the library below 3. They fail with {@link ConsensusException.OutcomeUnknown} if the leader has
- * taken them, and then restarts or is silent for the request timeout. A call whose future is cancelled continues.
- *
- * <p>Thread-safe.
+ * <p>Calls fail with {@link ConsensusException.NotLeader} if no leader takes them within the request timeout, and at once if
+ * another member leads and has a version of the library below 3.
  */
-public final class ReplicaAdmin {
+public final class ReplicaAdmin implements GroupAdmin {
     private final RunningReplica running;
 
     ReplicaAdmin(RunningReplica running) {
         this.running = running;
     }
 
-    /** Returns the members that the leader knows. Those in {@link Replica#status} of a follower may be older. */
+    @Override
     public CompletableFuture<Membership> members() {
         return call(
                 ClientRequest.newBuilder().setStatus(true),
                 reply -> MembershipCodec.decode(reply.getStatus().getMembership()));
     }
 
-    /** Calls {@link Replica#changeMembership} on the leader. Derive the argument from {@link #members}. */
+    @Override
     public CompletableFuture<Membership> changeMembership(Membership requested) {
         return change(requested, false);
     }
 
-    /** Calls {@link Replica#forceMembership} on the leader. */
+    @Override
     public CompletableFuture<Membership> forceMembership(Membership requested) {
         return change(requested, true);
     }
 
-    /**
-     * Calls {@link Replica#replaceStorage} on the leader. Fails with {@link ConsensusException.ChangeRefused} if the peer is
-     * not a member, or if the group cannot do without it.
-     */
+    @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
         return call(ClientRequest.newBuilder().setReplaceStorage(peer.value()), ReplicaAdmin::membersIn);
     }
 
-    /** Calls {@link Replica#transferLeadership} on the leader. The future completes with this voter when it leads. */
+    @Override
     public CompletableFuture<PeerId> transferLeadership(PeerId to) {
         return call(ClientRequest.newBuilder().setTransferTo(to.value()), reply -> to);
     }

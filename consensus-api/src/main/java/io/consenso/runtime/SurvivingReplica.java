@@ -50,8 +50,8 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Afterwards, start the replica as before. It is the only member of the group, and {@link Replica#changeMembership}
- * adds others. Former members that return belong to another group: the replica ignores them, and they ignore it.
+ * <p>Afterwards, start the replica as before. It is the only member of the group, and {@link
+ * io.consenso.GroupAdmin#changeMembership} adds others. Former members that return belong to another group: the replica ignores them, and they ignore it.
  */
 public final class SurvivingReplica {
     private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The log and the snapshots of all groups of a process. */
+/** The log and the snapshots of all groups of a process. To wrap a storage, extend {@code ForwardingStorage}. */
 public interface Storage extends Closeable {
     /** Opens a storage when its node starts. */
     @FunctionalInterface

@@ -19,7 +19,8 @@ import java.util.Set;
  * <p>It may drop, delay, repeat and reorder frames. It never changes a frame, and never reports a wrong sender.
  *
  * <p>Implement {@link #self}, {@link #address} and {@link #peers}. By default they throw {@link
- * UnsupportedOperationException}, and only the deprecated {@code Replica.builder()} works without them.
+ * UnsupportedOperationException}, and only the deprecated {@code Replica.builder()} works without them. To wrap a transport,
+ * extend {@code ForwardingTransport}.
  */
 public interface Transport extends Closeable {
     /** Precedes the name of the group in frames from clients. A transport must deliver no other frames of clients. */

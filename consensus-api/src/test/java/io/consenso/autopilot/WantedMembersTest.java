@@ -41,6 +41,33 @@ class WantedMembersTest {
                     .isEqualTo(BOTH);
         }
         assertThat(WantedMembers.of(text).read()).isEqualTo(BOTH);
+        assertThat(WantedMembers.parse(text).read()).isEqualTo(BOTH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file:%s", "  file: %s \r\n", "FILE:%s"})
+    void parsesTheNameOfAFileThatDoesNotExistYet(String source) throws IOException {
+        Path file = directory.resolve("a=b members");
+        WantedMembers members = WantedMembers.parse(source.replace("%s", file.toString()));
+        Files.writeString(file, "a=one:7000\nb=[::1]:7001");
+
+        assertThat(members.read()).isEqualTo(BOTH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "members.txt", "one:7000", "consul:kv", "consul:name=kv"})
+    void namesTheKindsOfSources(String source) {
+        assertThatThrownBy(() -> WantedMembers.parse(source))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a list of id=host:port, file:PATH, dns:NAME or statefulset:NAME");
+    }
+
+    @Test
+    void namesTheArtifactOfAMissingProvider() {
+        assertThatThrownBy(() -> WantedMembers.parse("dns:_kv._tcp.example.invalid"))
+                .hasMessageContaining("needs consensus-transport-netty");
+        assertThatThrownBy(() -> WantedMembers.parse("statefulset:kv", 7000))
+                .hasMessageContaining("needs consensus-kubernetes");
     }
 
     @ParameterizedTest

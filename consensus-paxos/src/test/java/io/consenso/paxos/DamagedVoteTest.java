@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.machine.JournalMachine;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import java.io.IOException;

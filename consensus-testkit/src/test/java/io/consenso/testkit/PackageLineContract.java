@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Checks the internal packages below an exported one: they are small, and each imports only earlier ones. */
+/**
+ * Checks the internal packages below an exported one: they are small, and each imports only earlier ones. The package
+ * {@code internal.provider} lies above the exported one, and only the service loader uses it.
+ */
 @SuppressWarnings("exports") // only tests extend it
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class PackageLineContract {
@@ -32,6 +35,7 @@ public abstract class PackageLineContract {
     protected static final Path COMPILED = Path.of("target", "classes");
 
     private final String exported;
+    private final String provider;
     private final List<String> line;
     private final Class<?>[] values;
     private final JavaClasses compiled;
@@ -45,6 +49,7 @@ public abstract class PackageLineContract {
     protected PackageLineContract(String exported, List<String> names, Class<?>... values) {
         this.exported = exported;
         this.values = values;
+        provider = exported + ".internal.provider";
         line = names.stream().map(name -> exported + ".internal." + name).toList();
         compiled = new ClassFileImporter().importPath(COMPILED.resolve(exported.replace('.', '/')));
     }
@@ -67,6 +72,8 @@ public abstract class PackageLineContract {
         classes()
                 .that()
                 .resideInAPackage(exported + ".internal..")
+                .and()
+                .resideOutsideOfPackage(provider)
                 .should()
                 .resideInAnyPackage(line.toArray(String[]::new))
                 .check(compiled);
@@ -77,8 +84,21 @@ public abstract class PackageLineContract {
         noClasses()
                 .that()
                 .resideInAPackage(exported + ".internal..")
+                .and()
+                .resideOutsideOfPackage(provider)
                 .should()
                 .dependOnClassesThat(resideInAPackage(exported).and(not(belongToAnyOf(values))))
+                .check(compiled);
+    }
+
+    @Test
+    public void nothingImportsTheProviders() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(provider)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(provider)
                 .check(compiled);
     }
 
@@ -94,7 +114,7 @@ public abstract class PackageLineContract {
 
     @Test
     public void noInternalPackageIsExported() throws IOException {
-        assertThat(exports()).contains(exported).doesNotContainAnyElementsOf(line);
+        assertThat(exports()).contains(exported).doesNotContainAnyElementsOf(line).doesNotContain(provider);
     }
 
     /** Returns the classes of the exported package and of those below it. */

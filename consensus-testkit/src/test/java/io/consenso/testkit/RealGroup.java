@@ -16,7 +16,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
+import io.consenso.forwarding.ForwardingTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

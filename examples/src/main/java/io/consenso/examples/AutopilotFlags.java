@@ -4,14 +4,12 @@ package io.consenso.examples;
 
 import io.consenso.Addresses;
 import io.consenso.ForeignText;
-import io.consenso.PathText;
 import io.consenso.PeerId;
 import io.consenso.autopilot.Autopilot;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.kubernetes.StatefulSetMembers;
 import io.consenso.runtime.Replica;
-import io.consenso.transport.netty.DnsMembers;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.Resolver;
 import java.io.IOException;
@@ -102,20 +100,9 @@ public final class AutopilotFlags {
     }
 
     private WantedMembers wanted(int port) throws IOException {
-        String[] parts = source.strip().split(":", 2);
-        String rest = parts.length == 2 ? parts[1].strip() : "";
-        return switch (parts[0]) {
-            case "file" -> WantedMembers.file(PathText.parse(rest));
-            case "dns" -> DnsMembers.of(rest);
-            case "statefulset" -> StatefulSetMembers.inPod(rest, port);
-            default -> {
-                require(
-                        source.contains("="),
-                        "must be a=host:port,b=host:port or file:PATH or dns:NAME or statefulset:NAME, but is "
-                                + ForeignText.quoted(source));
-                yield WantedMembers.of(Addresses.withBrackets(source));
-            }
-        };
+        // In a list, this flag accepts IPv6 addresses without brackets. A path must stay as it is.
+        boolean hasScheme = source.matches("(?s)\\s*[\\w-]+:.*");
+        return WantedMembers.parse(hasScheme ? source : Addresses.withBrackets(source), port);
     }
 
     private static void require(boolean holds, String otherwise) {

@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
  * Storage with a journal and RocksDB. A write is durable when it is in the journal. All groups of a process share it, so
  * one synced write serves all of them. Entries that are needed for longer are moved to RocksDB. Each snapshot is a file.
  *
+ * <p>An application passes {@link #at} to its node. The methods that open a storage directly are for tools.
+ *
  * <p>The directory contains:
  *
  * <pre>
@@ -150,6 +152,8 @@ public final class RocksStorage implements Storage {
      * Opens the directory of this peer, and creates it if it does not exist. Migrates a directory of an older format,
      * which needs free space for a copy of its data. Any other existing directory opens on a full disk.
      *
+     * <p>For tools only. A node needs {@link #at}, because this method refuses damage that its replicas could repair.
+     *
      * @throws UnusableStorageException if the directory belongs to another peer or cluster, is open already, or is
      *     damaged; or if it is new and its volume has less than 96 MiB
      * @throws IOException if the disk fails
@@ -198,7 +202,7 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    /** Opens the directory of this peer with the default options. */
+    /** Opens the directory of this peer with the default options. For tools only; a node needs {@link #at}. */
     public static RocksStorage open(Path directory, PeerId self) throws IOException {
         return open(directory, self, RocksOptions.defaults());
     }
@@ -206,7 +210,7 @@ public final class RocksStorage implements Storage {
     /**
      * Opens the directory of the peer that was given to {@link RocksOptions#of}.
      *
-     * @deprecated Use {@link #open(Path, PeerId, RocksOptions)}.
+     * @deprecated Use {@link #at(Path, RocksOptions)} for a node, and {@link #open(Path, PeerId, RocksOptions)} in a tool.
      */
     @Deprecated
     public static RocksStorage open(Path directory, RocksOptions options) throws IOException {

@@ -322,6 +322,7 @@ public final class MembershipOperator {
         });
     }
 
+    @SuppressWarnings("deprecation") // the call must run on the member whose members were compared
     private void replaceStorage(PeerId leader, Membership current, PeerId peer) {
         cluster.simulation().note("the operator replaces the storage of " + peer + where(leader));
         PossibleVoters.Requested removal = possible.add(current.without(peer).voters(), current.index());

@@ -320,7 +320,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         return replica(peer).orElseThrow(() -> isDown(peer)).status();
     }
 
-    /** Restarts the member with an empty disk and {@link Replica.Builder#replaceLostStorage}, also at later starts. */
+    /** Restarts the member with an empty disk and {@code replaceLostStorage}, also at later starts. */
     public void replaceDisk(PeerId peer) {
         startEmpty(peer, true);
     }
@@ -348,7 +348,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         node.restart();
     }
 
-    /** Stops setting {@link Replica.Builder#replaceLostStorage} for this member from its next start on. */
+    /** Stops setting {@code replaceLostStorage} for this member from its next start on. */
     public void forgetReplacement(PeerId peer) {
         program(peer, false);
     }
@@ -419,11 +419,13 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     }
 
     /** Hands leadership over from this member to another one. */
+    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Void> transferLeadership(PeerId leader, PeerId to) {
         return call(leader, replica -> replica.transferLeadership(to));
     }
 
     /** Changes the members of the group on its leader. The function gets the current ones. */
+    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Membership> changeMembership(PeerId leader, UnaryOperator<Membership> change) {
         return call(
                 leader,
@@ -432,6 +434,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
     }
 
     /** Replaces the lost storage of a member on the leader. The member must run with an empty disk. */
+    @SuppressWarnings("deprecation") // a test chooses the member, which must not forward the call
     public CompletableFuture<Membership> replaceStorage(PeerId leader, PeerId peer) {
         return call(leader, replica -> replica.replaceStorage(peer));
     }
@@ -464,6 +467,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         }
     }
 
+    @SuppressWarnings("deprecation") // the deprecated way to replace a disk is tested, too
     private Replica start(SimulatedNode node, ReplicatedState machine, boolean replaceLostStorage) throws IOException {
         boolean joins = joining.contains(node.peer()) || wanted.isPresent();
         boolean hasOtherVoters = isMisconfigured(node, MemberSetup.Kind.OTHER_VOTERS)

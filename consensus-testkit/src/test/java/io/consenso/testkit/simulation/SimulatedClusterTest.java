@@ -9,6 +9,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Log;

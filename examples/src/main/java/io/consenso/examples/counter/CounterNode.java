@@ -3,7 +3,6 @@
 package io.consenso.examples.counter;
 
 import io.consenso.Addresses;
-import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
@@ -17,8 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Runs {@link Counter} for the script {@code examples/counter}. Directories that began with storage format 1 have their
- * count in a group of another name, so this class continues that group instead.
+ * Runs {@link Counter} for the script {@code examples/counter}, also with Multi-Paxos. Directories that began with storage
+ * format 1 have their count in a group of another name, so this class continues that group instead.
  */
 final class CounterNode {
     private static final String OLD_GROUP = "default";
@@ -31,20 +30,23 @@ final class CounterNode {
         LocalProcess.exitWithParent();
         PeerId self = PeerId.of(args[0]);
         Path directory = Path.of("data/counter", args[1], args[0]);
-        if (!hasOldGroup(directory, self)) {
+        Protocol protocol = Protocol.named(args[1]);
+        boolean isOld = hasOldGroup(directory, self);
+        if (protocol == Protocol.RAFT && !isOld) {
             Counter.main(args);
             return;
         }
+        Counter state = new Counter();
         try (var node = Node.start(NettyTransport.bind(self, Addresses.parsePeers(PEERS)), RocksStorage.at(directory));
-                var replica = node.replica(OLD_GROUP)
-                        .engine(Protocol.named(args[1]).engine(Protocol.ELECTION_TIMEOUT))
-                        .stateMachine(new Counter())
+                var replica = node.replica(isOld ? OLD_GROUP : "counter")
+                        .engine(protocol.engine(Protocol.ELECTION_TIMEOUT))
+                        .stateMachine(state)
                         .options(ReplicaOptions.builder()
                                 .requestTimeout(Duration.ofMinutes(5))
                                 .build())
                         .start()) {
-            System.out.println(
-                    self + " counts " + replica.propose(Bytes.ofLong(1)).get().toLong());
+            System.out.println(self + " counts "
+                    + replica.typed(state.schema()).propose(1L).get());
             System.in.read();
         }
     }

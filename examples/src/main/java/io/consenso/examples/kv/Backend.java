@@ -3,12 +3,12 @@
 package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
+import io.consenso.GroupAdmin;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Status;
 import io.consenso.runtime.Replica;
-import io.consenso.runtime.ReplicaAdmin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ record Backend(
         Function<Membership, CompletableFuture<Membership>> forceMembership,
         Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
     static Backend of(Replica replica, KvStore store) {
-        ReplicaAdmin admin = replica.admin();
+        GroupAdmin admin = replica.admin();
         return new Backend(
                 replica.node().self().value(),
                 replica::propose,

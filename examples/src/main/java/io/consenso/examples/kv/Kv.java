@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
             RecoverCommand.class,
             CommandLine.HelpCommand.class
         },
-        synopsisSubcommandLabel = "(up | node | load | transfer | members | add | remove | recover | help)")
+        synopsisSubcommandLabel = "(up | node | load | help)")
 public final class Kv {
     static final int BAD_USAGE = 2;
 

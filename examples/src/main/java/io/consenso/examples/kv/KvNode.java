@@ -169,6 +169,7 @@ final class KvNode implements Closeable {
         }
     }
 
+    @SuppressWarnings("deprecation") // for --replace-lost-storage
     private static Replica.Builder replica(Node node, Settings settings) {
         Replica.Builder builder = node.replica(GROUP);
         if (settings.join()) {

@@ -115,13 +115,13 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace-lost-storage",
-            description = "Ask the leader to replace this node's disk, because its data is lost.")
+            description = "Deprecated: use --members, or 'consenso replace-disk'. "
+                    + "Asks the leader to replace this node's lost disk.")
     private boolean replaceLostStorage;
 
     @Option(
             names = "--join",
-            description =
-                    "Join an existing cluster; the leader adds this node with 'add'. --peers names only this node.")
+            description = "Join an existing cluster; 'consenso add' adds this node. --peers names only this node.")
     private boolean join;
 
     @Option(

@@ -45,7 +45,9 @@ abstract class OperatorCommand implements Callable<Integer> {
 
     /** Hands leadership over. */
     @NullUnmarked // picocli fills the fields
-    @Command(name = "transfer", description = "Hands leadership over to another node.")
+    @Command(
+            name = "transfer",
+            description = {"Deprecated: use 'consenso transfer'.", "Hands leadership over to another node."})
     static final class Transfer extends OperatorCommand {
         @Parameters(paramLabel = "ID", description = "The node that should lead.")
         private String to;
@@ -59,7 +61,9 @@ abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Lists the members. */
-    @Command(name = "members", description = "Lists the members of the cluster.")
+    @Command(
+            name = "members",
+            description = {"Deprecated: use 'consenso members'.", "Lists the members of the cluster."})
     static final class Show extends OperatorCommand {
         @Override
         public Integer call() throws IOException {
@@ -69,7 +73,12 @@ abstract class OperatorCommand implements Callable<Integer> {
 
     /** Adds a member. */
     @NullUnmarked // picocli fills the fields
-    @Command(name = "add", description = "Adds a node that was started with --join, and waits until it votes.")
+    @Command(
+            name = "add",
+            description = {
+                "Deprecated: use 'consenso add'.",
+                "Adds a node that was started with --join, and waits until it votes."
+            })
     static final class Add extends OperatorCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The new node.")
         private String id;
@@ -88,7 +97,9 @@ abstract class OperatorCommand implements Callable<Integer> {
 
     /** Removes a member. */
     @NullUnmarked // picocli fills the fields
-    @Command(name = "remove", description = "Removes a node, which may be down.")
+    @Command(
+            name = "remove",
+            description = {"Deprecated: use 'consenso remove'.", "Removes a node, which may be down."})
     static final class Remove extends OperatorCommand {
         @Parameters(paramLabel = "ID", description = "The node to remove.")
         private String id;
@@ -106,7 +117,10 @@ abstract class OperatorCommand implements Callable<Integer> {
     @NullUnmarked // picocli fills the fields
     @Command(
             name = "replace-disk",
-            description = "Takes back a node that has lost its disk and was restarted with an empty directory.")
+            description = {
+                "Deprecated: use 'consenso replace-disk'.",
+                "Takes back a node that has lost its disk and was restarted with an empty directory."
+            })
     static final class ReplaceDisk extends OperatorCommand {
         @Parameters(paramLabel = "ID", description = "The node with the empty directory.")
         private String id;

@@ -20,8 +20,11 @@ import picocli.CommandLine.Option;
 @NullUnmarked // picocli fills the fields
 @Command(
         name = "recover",
-        description = "Continues a cluster with one stopped node, after the data of a majority is lost for ever. "
-                + "Without --yes, only prints what would be kept and lost.",
+        description = {
+            "Deprecated: use 'consenso recover'.",
+            "Continues a cluster with one stopped node, after the data of a majority is lost for ever. "
+                    + "Without --yes, only prints what would be kept and lost."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RecoverCommand implements Callable<Integer> {
@@ -89,7 +92,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private String advice() {
         return yes
-                ? "Done. Start " + id + " as before. It is the only member. Add others with 'kv add'."
+                ? "Done. Start " + id + " as before. It is the only member. Add others with 'consenso add'."
                 : "Nothing has changed. To continue with " + id + " alone, repeat the command with --yes.";
     }
 }

@@ -4,9 +4,9 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

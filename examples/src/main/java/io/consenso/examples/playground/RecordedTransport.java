@@ -3,9 +3,9 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Transport;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -28,7 +28,7 @@ final class TemporaryDisks implements AutoCloseable {
                 root = Files.createTempDirectory("playground");
                 folder = root;
             }
-            Storage storage = RocksStorage.open(root.resolve(peer.value()), peer);
+            Storage storage = RocksStorage.at(root.resolve(peer.value())).open(peer);
             open.put(peer, storage);
             return storage;
         } catch (IOException e) {

@@ -117,7 +117,7 @@ class KvEngineTest {
                 .containsExactly("Nothing has changed. To continue with a alone, repeat the command with --yes.");
         assertThat(outputOf(recover + " --yes"))
                 .filteredOn(line -> line.startsWith("Done."))
-                .containsExactly("Done. Start a as before. It is the only member. Add others with 'kv add'.");
+                .containsExactly("Done. Start a as before. It is the only member. Add others with 'consenso add'.");
     }
 
     private static List<String> outputOf(String command) {

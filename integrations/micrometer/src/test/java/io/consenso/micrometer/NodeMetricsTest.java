@@ -5,11 +5,11 @@ package io.consenso.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingTransport;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.Node;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.testkit.machine.RegisterMachine;
-import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

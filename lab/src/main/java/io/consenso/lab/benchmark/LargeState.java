@@ -97,7 +97,8 @@ public final class LargeState implements Callable<Integer> {
         Thread.sleep(seconds * 500L);
         printPhase(load, "before");
         Replica learner = replica(added).join().start();
-        leader.changeMembership(leader.status().membership().withLearner(added.self(), ""))
+        leader.admin()
+                .changeMembership(leader.status().membership().withLearner(added.self(), ""))
                 .get();
         await(learner, () -> learner.status().snapshotIndex() > 0);
         printPhase(load, "transfer");

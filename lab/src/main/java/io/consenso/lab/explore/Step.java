@@ -75,6 +75,7 @@ interface Step {
     /** Adds and removes voters in one call. */
     record Change(Nodes added, Nodes removed) implements Step {
         @Override
+        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
             return whenSettled(group, (replica, now) -> {
                 Membership wanted = now;
@@ -126,6 +127,7 @@ interface Step {
 
     record HandOver(PeerId to) implements Step {
         @Override
+        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
             return onLeader(group, replica -> replica.transferLeadership(to).thenApply(nothing -> true));
         }
@@ -205,6 +207,7 @@ interface Step {
     /** Follows "Replace a lost disk" in docs/operating.md. */
     record ReplaceDisk(PeerId peer) implements Step {
         @Override
+        @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen
         public CompletableFuture<Boolean> attempt(Group group) {
             boolean hasOtherDisk = group.leader()
                     .map(leader -> group.cluster().status(leader).membership())

@@ -172,6 +172,7 @@ class ApplicationCallsTest {
         }
 
         /** The futures of a batch complete in one task. */
+        @SuppressWarnings("deprecation") // it fails without a detour
         private void callbacks(Replica replica) throws Exception {
             List<CompletableFuture<?>> futures = new ArrayList<>();
             replica.batch(() -> {

@@ -12,6 +12,13 @@ final class VersionMutants {
 
     static List<Mutant> all() {
         return List.of(
+                new Mutant(
+                                "client-trusts-a-leader-without-a-version",
+                                "A client sends a command only if the leader has reported the version that it needs.",
+                                "io/consenso/client/VersionCheck.java",
+                                "version <= routes.leaderVersion();",
+                                "version <= routes.leaderVersion() || routes.leaderVersion() == 0;")
+                        .foundBy("VersionedCommandTest#aLeaderThatReportsNoVersionGetsNoSuchCommand"),
                 mutant(
                         "version-raised-without-a-report",
                         "The version rises only when all members have reported that they support it.",

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.simulate;
 
+import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.spi.Storage;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
-import io.consenso.testkit.simulation.ForwardingStorage;
 import io.consenso.testkit.simulation.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

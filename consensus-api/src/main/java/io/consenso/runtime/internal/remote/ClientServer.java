@@ -208,6 +208,7 @@ public final class ClientServer implements Transport.Receiver {
                 .setEpoch(progress.epoch())
                 .setForwards(true)
                 .setKnowsLeader(progress.leader().isPresent())
+                .setApplicationVersion(replica.version().application())
                 .setNoSpace(loop.spaceRefusal().orElse(""))
                 .setReady(replica.health().isReady())
                 .setHasState(progress.role() != Role.WITNESS

@@ -11,6 +11,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
 import io.consenso.Status;
+import io.consenso.Version;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.proto.CheckReply;
 import java.util.List;
@@ -51,6 +52,9 @@ public interface ServedReplica {
     List<Divergence> divergences();
 
     Status status();
+
+    /** Returns the version of the group at the applied position. Unlike {@link #status}, it never reads the disk. */
+    Version version();
 
     Health health();
 

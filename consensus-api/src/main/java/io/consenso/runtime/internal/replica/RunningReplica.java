@@ -93,6 +93,7 @@ public final class RunningReplica implements ServedReplica {
         return future;
     }
 
+    @Override
     public Version version() {
         return apply.version();
     }

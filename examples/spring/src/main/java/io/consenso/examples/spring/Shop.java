@@ -20,10 +20,10 @@ import org.springframework.web.bind.annotation.*;
 @RestController
 public class Shop {
     private static final Logger LOG = LoggerFactory.getLogger(Shop.class);
-    private final TypedGroup<Long, Bytes, Long, Bytes> stock;
+    private final TypedGroup<Long, ?, Long, ?> stock;
     private final LockRegistry locks;
 
-    Shop(TypedGroup<Long, Bytes, Long, Bytes> stock, LockRegistry locks) {
+    Shop(TypedGroup<Long, ?, Long, ?> stock, LockRegistry locks) {
         this.stock = stock;
         this.locks = locks;
     }
@@ -39,7 +39,7 @@ public class Shop {
 
     @GetMapping("/stock")
     public CompletableFuture<Long> left() {
-        return stock.query(Bytes.EMPTY);
+        return stock.query();
     }
 
     @Scheduled(cron = "${report.cron:*/5 * * * * *}")

@@ -7,17 +7,17 @@ import java.io.*;
 import org.springframework.stereotype.Component;
 
 @Component
-class Stock extends TypedStateMachine<Long, Bytes, Long, Bytes> {
+class Stock extends SimpleStateMachine<Long, Long> {
     private long left = 1000;
 
-    Stock() { super(Schema.of(Codec.LONG, Codec.LONG)); }
+    Stock() { super(Codec.LONG, Codec.LONG); }
 
-    @Override protected Long apply(Long count, CommandContext<Long, Bytes> context) {
+    @Override protected Long apply(Long count) {
         if (count < 1 || count > left) throw new ConsensusException.Rejected("order 1 to " + left);
         return left -= count;
     }
 
-    @Override protected Long answer(Bytes query) { return left; }
+    @Override protected Long answer() { return left; }
     @Override public Snapshot snapshot() { return Bytes.ofLong(left)::writeTo; }
     @Override public void restore(InputStream in) throws IOException { left = Bytes.readFrom(in).toLong(); }
 }

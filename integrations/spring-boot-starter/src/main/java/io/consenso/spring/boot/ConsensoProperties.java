@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.Delimiter;
 import org.springframework.util.unit.DataSize;
@@ -62,6 +63,14 @@ record ConsensoProperties(
         @DefaultValue Coordination coordination,
         @DefaultValue Leader leader,
         @DefaultValue Tls tls) {
+
+    @Override
+    @DeprecatedConfigurationProperty(
+            reason = "Use consenso.autopilot.members, which replaces lost disks, or run 'consenso replace-disk'.",
+            since = "0.4")
+    public boolean replaceLostStorage() {
+        return replaceLostStorage;
+    }
 
     enum Engine {
         RAFT,

@@ -7,6 +7,7 @@ import io.consenso.Codec;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
 import io.consenso.GroupCalls;
+import io.consenso.GroupPosition;
 import io.consenso.ReadMode;
 import io.consenso.Schema;
 import io.consenso.TypedGroup;
@@ -55,6 +56,11 @@ final class LateHandle implements GroupCalls {
     }
 
     @Override
+    public CompletableFuture<Bytes> propose(Bytes command, int version) {
+        return group.get().propose(command, version);
+    }
+
+    @Override
     public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
         return group.get().query(query, mode);
     }
@@ -67,6 +73,11 @@ final class LateHandle implements GroupCalls {
     @Override
     public CompletableFuture<EventPosition> feedEnd() {
         return group.get().feedEnd();
+    }
+
+    @Override
+    public GroupPosition position() {
+        return group.get().position();
     }
 
     private record LateCodec(Supplier<Codec<Object>> codec) implements Codec<Object> {

@@ -199,6 +199,7 @@ final class MemberGroups implements Groups {
         }
     }
 
+    @SuppressWarnings("deprecation") // for consenso.replace-lost-storage
     private Replica.Builder builder(String group) {
         Replica.Builder replica = node.replica(group).engine(engine).listener(new LeaderLog(group));
         if (peers.wanted().isPresent()) {

@@ -101,7 +101,7 @@ final class MemoryGroups implements Groups {
     /** Returns the leader if it is not the application, and if both agree that it leads. */
     private Optional<PeerId> otherLeader(Replica own) {
         if (own.status().role() == Role.LEADER) {
-            Host.system().await(own.transferLeadership(nodes.get(1).self()), PATIENCE.toNanos());
+            Host.system().await(own.admin().transferLeadership(nodes.get(1).self()), PATIENCE.toNanos());
         }
         Status seen = own.status();
         return nodes.stream()

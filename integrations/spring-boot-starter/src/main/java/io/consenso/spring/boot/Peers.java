@@ -3,12 +3,9 @@
 package io.consenso.spring.boot;
 
 import io.consenso.Addresses;
-import io.consenso.ForeignText;
-import io.consenso.PathText;
 import io.consenso.PeerId;
 import io.consenso.autopilot.WantedMembers;
 import io.consenso.kubernetes.StatefulSetMembers;
-import io.consenso.transport.netty.DnsMembers;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.Resolver;
 import java.io.IOException;
@@ -73,11 +70,11 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
     }
 
     private static boolean namesSource(String text) {
-        return text.matches("(?s)(file|dns|statefulset):.*");
+        return text.matches("(?is)(file|dns|statefulset):.*");
     }
 
     private static boolean isList(String source) {
-        return source.contains("=") && !namesSource(source);
+        return source.contains("=") && !source.matches("(?s)[\\w-]+:.*");
     }
 
     private static Peers withAutopilot(PeerId self, String source, Optional<InetSocketAddress> address) {
@@ -92,25 +89,11 @@ record Peers(PeerId self, Map<PeerId, InetSocketAddress> addresses, Optional<Wan
                                     + "', so the address of this member is unknown.",
                             "Correct consenso.id, or set " + ADDRESS
                                     + " to the host:port at which the others reach this member."));
-            WantedMembers wanted = list.isPresent() ? list.get() : named(source, own.getPort());
+            WantedMembers wanted = list.isPresent() ? list.get() : WantedMembers.parse(source, own.getPort());
             return new Peers(self, Map.of(self, own), Optional.of(wanted));
         } catch (IOException | IllegalArgumentException e) {
             throw StartFailure.invalid(SOURCE, e);
         }
-    }
-
-    private static WantedMembers named(String source, int port) throws IOException {
-        String[] parts = source.split(":", 2);
-        String rest = parts.length == 2 ? parts[1].strip() : "";
-        return switch (parts[0]) {
-            case "file" -> WantedMembers.file(PathText.parse(rest));
-            case "dns" -> DnsMembers.of(rest);
-            case "statefulset" -> StatefulSetMembers.inPod(rest, port);
-            default ->
-                throw new IllegalArgumentException(
-                        "it must be a list of id=host:port, file:PATH, dns:NAME or statefulset:NAME, but is "
-                                + ForeignText.quoted(source));
-        };
     }
 
     /** Returns the ids. Throws if the members are fixed, and one is not among them. */

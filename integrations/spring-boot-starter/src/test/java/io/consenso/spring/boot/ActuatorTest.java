@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
-import io.consenso.CommandContext;
 import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
@@ -45,11 +44,11 @@ class ActuatorTest {
         Tally tally() {
             return new Tally() {
                 @Override
-                protected Long apply(Long amount, CommandContext<Long, Bytes> context) {
+                protected Long apply(Long amount) {
                     if (amount < 0) {
                         throw new AssertionError("the state is corrupt");
                     }
-                    return super.apply(amount, context);
+                    return super.apply(amount);
                 }
             };
         }

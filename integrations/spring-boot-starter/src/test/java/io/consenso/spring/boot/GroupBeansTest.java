@@ -330,7 +330,7 @@ class GroupBeansTest {
         final CompletableFuture<Long> reply = new CompletableFuture<>();
 
         @Override
-        protected Long apply(Long amount, CommandContext<Long, Bytes> context) {
+        protected Long apply(Long amount) {
             entered.complete(true);
             return reply.completeOnTimeout(0L, 2, TimeUnit.MINUTES).join();
         }

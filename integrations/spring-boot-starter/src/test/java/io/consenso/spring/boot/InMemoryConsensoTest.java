@@ -5,7 +5,6 @@ package io.consenso.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.TypedGroup;
 import io.consenso.runtime.Node;
@@ -56,7 +55,7 @@ class InMemoryConsensoTest {
 
     // tag::test[]
     @Autowired
-    TypedGroup<Long, Bytes, Long, Bytes> tally;
+    TypedGroup<Long, ?, Long, ?> tally;
 
     @Autowired
     InMemoryCluster cluster;

@@ -180,7 +180,7 @@ class StartAndStopTest {
         private static final Table<String, Long> SUMS = Table.of("sums", Codec.UTF8, Codec.LONG);
 
         RocksTally() {
-            super(Tally.SCHEMA, SUMS);
+            super(new Tally().schema(), SUMS);
         }
 
         @Override

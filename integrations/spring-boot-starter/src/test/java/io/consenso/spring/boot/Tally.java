@@ -4,25 +4,21 @@ package io.consenso.spring.boot;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
-import io.consenso.CommandContext;
-import io.consenso.Schema;
-import io.consenso.TypedStateMachine;
+import io.consenso.SimpleStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 
 // tag::machine[]
 @ReplicatedGroup("tally")
-class Tally extends TypedStateMachine<Long, Bytes, Long, Bytes> {
-    static final Schema<Long, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.LONG, Codec.LONG);
-
+class Tally extends SimpleStateMachine<Long, Long> {
     private long sum;
 
     Tally() {
-        super(SCHEMA);
+        super(Codec.LONG, Codec.LONG);
     }
 
     @Override
-    protected Long apply(Long amount, CommandContext<Long, Bytes> context) {
+    protected Long apply(Long amount) {
         sum += amount;
         return sum;
     }

@@ -13,6 +13,8 @@ import io.consenso.coordination.service.MapWatcher;
 import io.consenso.paxos.PaxosOptions;
 import io.consenso.raft.RaftOptions;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.testkit.simulation.ForwardingStorage;
+import io.consenso.testkit.simulation.ForwardingTransport;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.transport.netty.NettyOptions;
 import java.net.InetSocketAddress;
@@ -121,6 +123,14 @@ class DeprecatedMembersTest {
 
         assertThat(link.bytesPerSecond()).isEqualTo(LinkOptions.reliable().bytesPerSecond());
         assertThat(link.queuedBytesMax()).isEqualTo(LinkOptions.reliable().queuedBytesMax());
+    }
+
+    /** A program that imports both with a wildcard must still find only one class of each name. */
+    @Test
+    void theWrappersOfTheTestkitExtendThoseOfANewPackage() {
+        assertThat(List.of(ForwardingTransport.class, ForwardingStorage.class))
+                .allSatisfy(old -> assertThat(old.getSuperclass().getName())
+                        .isEqualTo("io.consenso.forwarding." + old.getSimpleName()));
     }
 
     @Test

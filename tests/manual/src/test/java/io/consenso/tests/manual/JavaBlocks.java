@@ -89,16 +89,20 @@ final class JavaBlocks {
         return problems;
     }
 
-    private static List<String> compile(List<Source> sources) throws IOException {
+    /** Returns the options with which the compiler finds all modules. */
+    static List<String> options() {
         String classPath = Stream.of("jdk.module.path", "java.class.path")
                 .map(System::getProperty)
                 .filter(Objects::nonNull)
                 .collect(joining(File.pathSeparator));
-        List<String> options = List.of("-proc:none", "-Xlint:deprecation,removal,unchecked", "-cp", classPath);
+        return List.of("-proc:none", "-Xlint:deprecation,removal,unchecked", "-cp", classPath);
+    }
+
+    private static List<String> compile(List<Source> sources) throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
         try (var files = compiler.getStandardFileManager(found, Locale.ROOT, UTF_8)) {
-            ((JavacTask) compiler.getTask(null, files, found, options, null, sources)).analyze();
+            ((JavacTask) compiler.getTask(null, files, found, options(), null, sources)).analyze();
         }
         return found.getDiagnostics().stream().map(JavaBlocks::describe).toList();
     }

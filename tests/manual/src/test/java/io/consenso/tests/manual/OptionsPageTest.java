@@ -119,10 +119,15 @@ class OptionsPageTest {
 
     @Test
     void theGuideHasEveryMethodOfTheBuilderOfReplicas() {
+        List<String> otherWays = Page.read("docs/other-ways.md").rows("other way").stream()
+                .flatMap(row -> Stream.of(row.cell("other way").split(", ")))
+                .toList();
+
         assertThat(Page.read("docs/using-a-replica.md").rows("builder method"))
                 .map(row -> row.cell("builder method"))
                 .hasSameElementsAs(OptionTables.settersOf(Replica.Builder.class).stream()
                         .map(Method::getName)
+                        .filter(name -> !otherWays.contains(name))
                         .toList());
     }
 
@@ -156,7 +161,7 @@ class OptionsPageTest {
             stored replies of an idle,     runtime.internal.request.Sessions,           REPLY_MILLIS_MAX
             sessions of a group,           runtime.internal.request.Sessions,           SESSIONS_MAX
             the message of Rejected,       ConsensusException$Rejected,                 MESSAGE_LENGTH_MAX
-            members of a Multi-Paxos,      paxos.Ballot,                                MEMBERS_MAX
+            members of a Multi-Paxos,      paxos.internal.wire.Ballot,                  MEMBERS_MAX
             peers of a node,               transport.netty.internal.connection.HandshakeRules,              PEERS_MAX
             remote clients of a node,      transport.netty.internal.flow.ConnectionLimit,             CLIENTS_MAX
             calls of Admin,                runtime.internal.remote.RemoteCalls,         ADMIN_CALLS_MAX

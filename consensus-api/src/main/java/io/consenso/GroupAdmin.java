@@ -1,0 +1,68 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Changes the members and the leader of a group. Get it from {@code Replica.admin()} on any member, or from {@code
+ * Client.admin()} in another process.
+ *
+ * <pre>{@code
+ * GroupAdmin admin = replica.admin();
+ * admin.changeMembership(admin.members().get().without(old).withVoter(other, "host:port")).get();
+ * }</pre>
+ *
+ * <p>Each call goes to the leader, which executes it at most once. If its future fails with {@link
+ * ConsensusException.ChangeRefused} or {@link ConsensusException.NotLeader}, nothing has changed. It fails with {@link
+ * ConsensusException.OutcomeUnknown} if the leader has taken the call, and then stops or is silent for the request timeout.
+ * A change whose future is cancelled continues. An autopilot undoes changes that contradict its wanted members.
+ *
+ * <p>Thread-safe.
+ */
+public interface GroupAdmin {
+    /** Returns the members that the leader knows. Those in the {@link Status} of a follower may be older. */
+    CompletableFuture<Membership> members();
+
+    /**
+     * Changes the members: any number of them at once. Derive the argument from {@link #members}. A new member is a replica
+     * that was started with {@code Replica.Builder.join}. It receives the state first and votes when it has caught up.
+     * Commands continue meanwhile. The future completes with the new members when they are in force.
+     *
+     * <p>The change is refused if the members have changed since {@code requested} was derived, if a new member does not
+     * answer, or if the requested voters that answer are no majority.
+     *
+     * <p>After {@link ConsensusException.OutcomeUnknown}, {@link #members} shows how far the change is. The group completes
+     * it without further calls. If the members show no change, it may still begin later, until the voters have changed in
+     * another way. As long as the new members have not caught up, another change replaces it.
+     */
+    CompletableFuture<Membership> changeMembership(Membership requested);
+
+    /**
+     * Does the same as {@link #changeMembership}, but also begins the change if too few of the requested voters answer. The
+     * future completes when enough of them have returned. Until then, the old voters continue to decide.
+     */
+    CompletableFuture<Membership> forceMembership(Membership requested);
+
+    /**
+     * Replaces the lost storage of a member. First start the member with an empty storage and otherwise as always. It
+     * waits. The group then removes the member with the lost storage, and adds it with the new one as the same kind of
+     * member. The future completes when the member takes part again.
+     *
+     * <p>The change is refused if the peer is no member, does not answer or still has its storage, or if the group cannot do
+     * without it. After {@link ConsensusException.OutcomeUnknown}, call this method again if the peer is still among the
+     * {@link #members}. Otherwise add it with {@link #changeMembership}.
+     */
+    CompletableFuture<Membership> replaceStorage(PeerId member);
+
+    /**
+     * Hands leadership over to a voter. The future completes with this voter when it leads, and at once if it already does.
+     * Commands wait meanwhile, usually for a few round trips.
+     *
+     * <p>If {@code to} cannot take over, the future fails with {@link ConsensusException.NotLeader}, whose message has the
+     * reason, and the leader goes on. This takes at most an election timeout, in which commands wait. If {@code to} does not
+     * answer or needs a snapshot, the future fails at once. After a timeout, {@code to} may still take over shortly
+     * afterwards.
+     */
+    CompletableFuture<PeerId> transferLeadership(PeerId to);
+}

@@ -1,0 +1,158 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.forwarding;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.DiskState;
+import io.consenso.EffectSource;
+import io.consenso.StateMachine;
+import io.consenso.StateView;
+import io.consenso.ViewableState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Forwards all calls to another state machine, which keeps its timers, events, views and files. Subclasses override what
+ * they change, for example {@link #apply} to measure commands.
+ *
+ * <p>The commands of timers also pass through {@link #apply}, as the wrapped state machine has set them and with the session
+ * 0. Keep all replicated state in the wrapped state machine: if that is on disk, the replica calls neither {@link #snapshot}
+ * nor {@link #restore}.
+ */
+public abstract class ForwardingState implements StateMachine {
+    private final StateMachine machine;
+
+    /**
+     * Creates a wrapper around this state machine.
+     *
+     * @throws IllegalArgumentException if the subclass implements {@link DiskState} or {@link ViewableState}, and would hide
+     *     that of the state machine
+     */
+    protected ForwardingState(StateMachine machine) {
+        this.machine = Objects.requireNonNull(machine);
+        for (Class<?> single : List.of(DiskState.class, ViewableState.class)) {
+            if (single.isAssignableFrom(getClass()) && machine.feature(single).isPresent()) {
+                throw new IllegalArgumentException(getClass().getName() + " must not implement "
+                        + single.getSimpleName() + ", because that would hide the one of "
+                        + machine.getClass().getName());
+            }
+        }
+    }
+
+    @Override
+    public Bytes apply(Command command) {
+        return machine.apply(command);
+    }
+
+    /** Calls {@link #query(Bytes, UnaryOperator)}. Override that method, because the queries of views do not come here. */
+    @Override
+    public final Bytes query(Bytes query) {
+        return query(query, machine::query);
+    }
+
+    /**
+     * Answers a query. If the wrapped state machine has views, as {@code RocksStateMachine} does, this method runs on several
+     * threads, beside commands. The functions of {@code Replica.read} get the wrapped views directly.
+     *
+     * @param wrapped returns the answer of the wrapped state machine or of its view
+     */
+    protected Bytes query(Bytes query, UnaryOperator<Bytes> wrapped) {
+        return wrapped.apply(query);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return machine.snapshot();
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        machine.restore(in);
+    }
+
+    @Override
+    public void sessionExpired(long session, long timeMillis) {
+        machine.sessionExpired(session, timeMillis);
+    }
+
+    @Override
+    public void versionRaised(int version) {
+        machine.versionRaised(version);
+    }
+
+    @Override
+    public void historyBegan(long timeMillis) {
+        machine.historyBegan(timeMillis);
+    }
+
+    /**
+     * Returns the feature of the wrapped state machine, or this object if it implements the type. If both are an {@link
+     * EffectSource}, both receive the effects. If both are {@link AutoCloseable}, both are closed, the wrapper first.
+     */
+    @Override
+    public final <T> Optional<T> feature(Class<T> type) {
+        Optional<T> wrapped = machine.feature(type);
+        if (type.isInstance(this)) {
+            return Optional.of(type.cast(wrapped.map(other -> join(type, other)).orElse(this)));
+        }
+        return type == ViewableState.class
+                ? wrapped.map(views -> type.cast(withQueries((ViewableState) views)))
+                : wrapped;
+    }
+
+    private Object join(Class<?> type, Object wrapped) {
+        if (type == EffectSource.class) {
+            return (EffectSource) effects -> {
+                ((EffectSource) wrapped).attach(effects);
+                ((EffectSource) this).attach(effects);
+            };
+        } else if (type == AutoCloseable.class) {
+            AutoCloseable inner = (AutoCloseable) wrapped;
+            return (AutoCloseable) () -> {
+                try (inner) {
+                    ((AutoCloseable) this).close();
+                }
+            };
+        }
+        return this;
+    }
+
+    private ViewableState withQueries(ViewableState views) {
+        return index -> new View(views.view(index));
+    }
+
+    /** Passes the queries of a view through the wrapper. */
+    private final class View implements StateView {
+        private final StateView view;
+
+        View(StateView view) {
+            this.view = Objects.requireNonNull(view, "the view is null");
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return ForwardingState.this.query(query, view::query);
+        }
+
+        @Override
+        public boolean writeTo(OutputStream out) throws IOException {
+            return view.writeTo(out);
+        }
+
+        @Override
+        public <T> Optional<T> feature(Class<T> type) {
+            return view.feature(type);
+        }
+
+        @Override
+        public void release() {
+            view.release();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.client.Client;
+import io.consenso.runtime.Replica;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class GroupCallsTest {
+    /** These concern the replica or the client itself, or return another interface. */
+    private static final Set<String> NO_CALLS = Set.of("close", "identity", "admin", "typed");
+
+    @Test
+    void aTypedGroupOffersAllCallsThatReplicaAndClientShare() {
+        List<String> shared = new ArrayList<>(calls(Replica.class));
+        shared.retainAll(calls(Client.class));
+
+        assertThat(shared).containsAll(calls(GroupCalls.class)).contains("propose/2");
+        assertThat(calls(TypedGroup.class)).containsAll(shared);
+    }
+
+    @Test
+    void neitherReplicaNorClientKeepsADefault() {
+        assertThat(Stream.<Class<?>>of(Replica.class, Client.class).flatMap(type -> Stream.of(type.getMethods())))
+                .filteredOn(Method::isDefault)
+                .map(Method::getName)
+                .containsOnly("typed");
+    }
+
+    @Test
+    void anOlderImplementationDoesNotIgnoreTheVersion() {
+        Echo echo = new Echo();
+        var group = echo.typed(Schema.of(Codec.UTF8, Codec.UTF8));
+
+        assertThat(group.propose("old", 1)).isCompletedWithValue("old");
+        assertThatThrownBy(() -> group.propose("new", 2).join())
+                .hasCauseInstanceOf(ConsensusException.NotSupported.class);
+        assertThatThrownBy(group::position).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(echo.sent).containsExactly("old");
+    }
+
+    private static List<String> calls(Class<?> type) {
+        return Stream.of(type.getMethods())
+                .filter(method -> method.getDeclaringClass() != Object.class && !NO_CALLS.contains(method.getName()))
+                .map(method -> method.getName() + "/" + method.getParameterCount())
+                .toList();
+    }
+
+    /** Has only the methods of release 0.3. */
+    private static final class Echo implements GroupCalls {
+        final List<String> sent = new ArrayList<>();
+
+        @Override
+        public CompletableFuture<Bytes> propose(Bytes command) {
+            sent.add(command.toUtf8());
+            return completedFuture(command);
+        }
+
+        @Override
+        public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+            return completedFuture(query);
+        }
+
+        @Override
+        public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
+            return subscriber -> {};
+        }
+
+        @Override
+        public CompletableFuture<EventPosition> feedEnd() {
+            return completedFuture(EventPosition.FIRST);
+        }
+    }
+}
