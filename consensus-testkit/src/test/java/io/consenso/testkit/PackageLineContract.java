@@ -114,7 +114,10 @@ public abstract class PackageLineContract {
 
     @Test
     public void noInternalPackageIsExported() throws IOException {
-        assertThat(exports()).contains(exported).doesNotContainAnyElementsOf(line).doesNotContain(provider);
+        assertThat(exports())
+                .contains(exported)
+                .doesNotContainAnyElementsOf(line)
+                .doesNotContain(provider);
     }
 
     /** Returns the classes of the exported package and of those below it. */
