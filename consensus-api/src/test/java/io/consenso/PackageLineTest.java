@@ -7,12 +7,16 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyO
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.runtime.ReplicaOptions;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,7 @@ class PackageLineTest {
                     "node",
                     "log",
                     "request",
+                    "files",
                     "snapshot",
                     "feed",
                     "digest",
@@ -52,6 +57,8 @@ class PackageLineTest {
                     "replica")
             .map(name -> RUNTIME + ".internal." + name)
             .toList();
+
+    private static final int CLASSES_MAX = 30;
 
     private static final JavaClasses CLASSES = new ClassFileImporter().importPath("target/classes");
 
@@ -85,6 +92,16 @@ class PackageLineTest {
                 .should()
                 .resideInAnyPackage(RUNTIME_LINE.toArray(String[]::new))
                 .check(CLASSES);
+    }
+
+    @Test
+    void noInternalPackageHasTooManyClasses() {
+        Map<String, Long> counts = CLASSES.stream()
+                .filter(resideInAPackage("..internal.."))
+                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        assertThat(counts.keySet()).containsAll(RUNTIME_LINE);
+        counts.forEach((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(CLASSES_MAX));
     }
 
     @Test

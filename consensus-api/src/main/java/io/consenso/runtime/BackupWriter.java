@@ -5,7 +5,7 @@ package io.consenso.runtime;
 import com.google.protobuf.ByteString;
 import io.consenso.Bytes;
 import io.consenso.Internal;
-import io.consenso.runtime.internal.snapshot.Checksums;
+import io.consenso.runtime.internal.files.Checksums;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@
 package io.consenso.runtime;
 
 import io.consenso.Internal;
-import io.consenso.runtime.internal.snapshot.StoredDirectory;
+import io.consenso.runtime.internal.files.StoredDirectory;
 import io.consenso.spi.Storage;
 import java.io.IOException;
 import java.util.Optional;

@@ -3,8 +3,8 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class Installation {
             }
             done.accept(snapshot.meta());
             events.installed();
-        } catch (IntactSnapshots.DamagedException e) {
+        } catch (DamagedSnapshotException e) {
             LOG.warn("{}: fetches a snapshot again: {}", context.name(), e.getMessage());
             lost.run();
         } catch (Throwable t) {

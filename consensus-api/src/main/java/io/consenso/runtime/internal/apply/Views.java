@@ -4,7 +4,7 @@ package io.consenso.runtime.internal.apply;
 
 import io.consenso.StateView;
 import io.consenso.ViewableState;
-import io.consenso.runtime.internal.snapshot.StateReaders;
+import io.consenso.runtime.internal.files.StateReaders;
 import io.consenso.spi.Surroundings;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -14,6 +14,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.feed.Subscriptions;
+import io.consenso.runtime.internal.files.DamagedSnapshotException;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
@@ -138,7 +139,7 @@ final class ReplicaAssembly {
                 apply.restoreNow(snapshot.get());
             }
             return snapshot;
-        } catch (IntactSnapshots.DamagedException e) {
+        } catch (DamagedSnapshotException e) {
             return Optional.empty();
         }
     }

@@ -5,6 +5,12 @@ package io.consenso.runtime.internal.snapshot;
 import io.consenso.Bytes;
 import io.consenso.DiskState;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.files.DamagedSnapshotException;
+import io.consenso.runtime.internal.files.DirectorySnapshot;
+import io.consenso.runtime.internal.files.DirectoryStore;
+import io.consenso.runtime.internal.files.ListedFile;
+import io.consenso.runtime.internal.files.LiveDirectory;
+import io.consenso.runtime.internal.files.StateFiles;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
@@ -22,15 +28,6 @@ public final class IntactSnapshots implements SnapshotStore {
     private final Optional<DirectoryStore> directories;
     private final Optional<LiveDirectory> live;
     private final SnapshotStore store;
-
-    /** The snapshot is damaged, and none of its content was returned. */
-    public static final class DamagedException extends IOException {
-        private static final long serialVersionUID = 1;
-
-        DamagedException(IOException cause) {
-            super(cause.getMessage(), cause);
-        }
-    }
 
     /**
      * Opens the snapshots of a replica.
@@ -146,7 +143,7 @@ public final class IntactSnapshots implements SnapshotStore {
         try {
             return store.open(snapshot);
         } catch (IOException e) {
-            throw isDamaged() ? new DamagedException(e) : e;
+            throw isDamaged() ? new DamagedSnapshotException(e) : e;
         }
     }
 

@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Progress.Fetch;
+import io.consenso.runtime.internal.files.DirectoryFetch;
 import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.wire.Envelope;

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
+import io.consenso.runtime.internal.files.CapturedDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Host;

@@ -3,13 +3,13 @@
 package io.consenso.runtime.internal.snapshot;
 
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.files.FileCheck;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.util.Optional;
-import java.util.concurrent.Future;
 
 /**
  * Stores, sends and fetches the snapshots of a replica.
@@ -27,14 +27,8 @@ public record Snapshots(
         SnapshotTransfer transfer,
         Optional<FileCheck> check) {
     /** Connects the snapshots to the rest of the replica. */
-    public interface Events {
+    public interface Events extends FileCheck.Events {
         Progress progress();
-
-        /** Takes a new snapshot to replace a damaged one. */
-        Future<?> replace();
-
-        /** The state shares a damaged file, so the snapshot of a peer must replace it. */
-        void stateDamaged(String cause);
 
         /** A snapshot was fetched and can be restored. */
         void fetched(SnapshotStore.Stored snapshot);

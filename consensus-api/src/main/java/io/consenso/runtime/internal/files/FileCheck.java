@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.spi.Host;
 import java.io.FileNotFoundException;
@@ -38,7 +38,7 @@ public final class FileCheck {
     private final DirectoryStore store;
     private final Host host;
     private final Host.Lane lane;
-    private final Snapshots.Events events;
+    private final Events events;
     private final long intervalNanos;
     private Future<?> replacing = CompletableFuture.completedFuture(null);
     private long lookNanos = LOOK_NANOS;
@@ -51,7 +51,16 @@ public final class FileCheck {
 
     private @Nullable FileReading reading;
 
-    FileCheck(DirectoryStore store, Host host, Host.Lane lane, Snapshots.Events events) {
+    /** Receives the findings. */
+    public interface Events {
+        /** Takes a new snapshot to replace a damaged one. */
+        Future<?> replace();
+
+        /** The state shares a damaged file, so the snapshot of a peer must replace it. */
+        void stateDamaged(String cause);
+    }
+
+    public FileCheck(DirectoryStore store, Host host, Host.Lane lane, Events events) {
         this.store = store;
         this.host = host;
         this.lane = lane;
@@ -59,7 +68,7 @@ public final class FileCheck {
         intervalNanos = TimeUnit.NANOSECONDS.convert(store.files().disk().checkInterval());
     }
 
-    void start() {
+    public void start() {
         store.damage().onFound(() -> lane.execute(this::repair));
         after(LOOK_NANOS, FileCheck::look);
         if (intervalNanos > 0) {

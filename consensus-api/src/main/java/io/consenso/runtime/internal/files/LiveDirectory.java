@@ -1,11 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
-import io.consenso.runtime.internal.snapshot.ListedFile.Kind;
+import io.consenso.runtime.internal.files.ListedFile.Kind;
 import io.consenso.spi.SnapshotStore.Stored;
 import java.io.FileOutputStream;
 import java.io.IOError;
@@ -39,7 +39,7 @@ public final class LiveDirectory {
     private @Nullable LiveLinks open;
     private boolean hasWarned;
 
-    LiveDirectory(String name, DiskState state, DirectoryStore store) {
+    public LiveDirectory(String name, DiskState state, DirectoryStore store) {
         this.name = name;
         this.state = state;
         this.store = store;
@@ -65,8 +65,8 @@ public final class LiveDirectory {
     /**
      * Replaces the state by a snapshot that is a directory.
      *
-     * @throws IntactSnapshots.DamagedException if a file is damaged. Nothing has changed, or else this is the start, and
-     *     the state {@linkplain IntactSnapshots#isStateDamaged counts as damaged}
+     * @throws DamagedSnapshotException if a file is damaged. Nothing has changed, or else this is the start, and
+     *     the state {@linkplain FileDamage#inState counts as damaged}
      */
     public void restore(Stored snapshot, HeaderRestore header) throws IOException {
         boolean isStart = open == null;
@@ -89,13 +89,13 @@ public final class LiveDirectory {
             // The header is restored, so the log cannot be applied from its beginning.
             openEmpty();
             Objects.requireNonNull(open).damaged(String.valueOf(damage.get().getMessage()));
-            throw new IntactSnapshots.DamagedException(damage.get());
+            throw new DamagedSnapshotException(damage.get());
         }
     }
 
     private LiveLinks build(DirectorySnapshot snapshot) throws IOException {
         if (snapshot.damage().isPresent()) {
-            throw new IntactSnapshots.DamagedException(
+            throw new DamagedSnapshotException(
                     new IOException(snapshot.damage().get()));
         }
         Path directory = Files.createDirectory(store.files().newLive());
@@ -139,7 +139,7 @@ public final class LiveDirectory {
             }
         } catch (DamagedFileException e) {
             store.damage().report(file, e);
-            throw new IntactSnapshots.DamagedException(e);
+            throw new DamagedSnapshotException(e);
         }
     }
 

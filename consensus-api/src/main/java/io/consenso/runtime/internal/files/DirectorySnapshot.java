@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.spi.SnapshotStore.Stored;
 import java.util.Map;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot that is a directory. The storage's snapshot is only its <i>head</i>: the header and the list of files. Peers
  * and backups get the <i>whole</i>: the head, followed by the contents of the files. Thread-safe.
  */
-final class DirectorySnapshot {
+public final class DirectorySnapshot {
     private final Stored head;
     private final FileList list;
     private final long length;
@@ -43,7 +43,7 @@ final class DirectorySnapshot {
                 && stored.checksum() == head.checksum();
     }
 
-    Stored head() {
+    public Stored head() {
         return head;
     }
 
@@ -51,7 +51,7 @@ final class DirectorySnapshot {
         return new Stored(head.meta(), length, checksum);
     }
 
-    FileList list() {
+    public FileList list() {
         return list;
     }
 
@@ -78,7 +78,7 @@ final class DirectorySnapshot {
         verified.add(file);
     }
 
-    Optional<String> damage() {
+    public Optional<String> damage() {
         return Optional.ofNullable(damage);
     }
 

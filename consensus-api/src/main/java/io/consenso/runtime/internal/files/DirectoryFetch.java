@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.spi.SnapshotStore.Stored;
 import io.consenso.spi.SnapshotStore.Writing;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the stream of a directory into files. A file gets its key as its name when it is verified and synced. Such files
  * are skipped, whichever snapshot they were fetched for, and so are those of this replica's own snapshot. Not thread-safe.
  */
-final class DirectoryFetch implements Writing {
+public final class DirectoryFetch implements Writing {
     private static final String HEAD = "HEAD";
     private static final String INDEX = "INDEX-";
     private static final String PART = ".part";
@@ -86,14 +86,14 @@ final class DirectoryFetch implements Writing {
     }
 
     /** Returns the offset of the next byte that is needed. Bytes between the position and it are ignored. */
-    long needed() {
+    public long needed() {
         return missing.isEmpty()
                 ? whole.length()
                 : missing.firstEntry().getValue().needed();
     }
 
     /** Moves the position to the next byte that is needed. */
-    void skip() {
+    public void skip() {
         position = needed();
     }
 

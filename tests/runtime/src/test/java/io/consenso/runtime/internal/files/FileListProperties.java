@@ -1,13 +1,13 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import static io.consenso.testkit.input.AnyInput.checkBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
-import io.consenso.runtime.internal.snapshot.ListedFile.Kind;
+import io.consenso.runtime.internal.files.ListedFile.Kind;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

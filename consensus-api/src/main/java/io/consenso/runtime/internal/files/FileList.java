@@ -1,8 +1,8 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
-import io.consenso.runtime.internal.snapshot.ListedFile.Kind;
+import io.consenso.runtime.internal.files.ListedFile.Kind;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

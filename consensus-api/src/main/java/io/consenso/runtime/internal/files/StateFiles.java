@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.spi.StateDisk;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The layout of a group's {@linkplain Storage#stateDirectory state directory}; see docs/internals/storage-format.md.
  * Thread-safe.
  */
-final class StateFiles {
+public final class StateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(StateFiles.class);
     private static final String LIVE = "live-";
     private static final String CAPTURE = "capture-";
@@ -31,7 +31,7 @@ final class StateFiles {
     private final StateDisk disk;
     private final RandomGenerator random;
 
-    StateFiles(Path root, StateDisk disk, RandomGenerator random) {
+    public StateFiles(Path root, StateDisk disk, RandomGenerator random) {
         this.root = root;
         this.disk = disk;
         this.random = random;

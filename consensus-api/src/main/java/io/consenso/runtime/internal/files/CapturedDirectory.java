@@ -1,11 +1,11 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.DiskState;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
-import io.consenso.runtime.internal.snapshot.ListedFile.Kind;
+import io.consenso.runtime.internal.files.ListedFile.Kind;
 import io.consenso.runtime.proto.SnapshotHeader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A directory that a state has captured. Created on the apply lane, and stored on the lane that writes snapshots. */
-final class CapturedDirectory implements ReplicatedState.Snapshot {
+public final class CapturedDirectory implements ReplicatedState.Snapshot {
     private final DirectoryStore store;
     private final StateFiles files;
     private final LiveLinks live;
@@ -81,7 +81,7 @@ final class CapturedDirectory implements ReplicatedState.Snapshot {
     }
 
     /** Stores the files, and makes them the newest snapshot. */
-    void commit(SnapshotMeta meta, SnapshotHeader header) throws IOException {
+    public void commit(SnapshotMeta meta, SnapshotHeader header) throws IOException {
         Map<String, ListedFile> before = new HashMap<>();
         store.current().ifPresent(last -> last.list().stored().forEach(file -> before.put(file.name(), file)));
         List<ListedFile> listed = new ArrayList<>();

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Knows the damage to the files of the newest snapshot, and to the state that shares them. Thread-safe. */
-final class FileDamage {
+public final class FileDamage {
     private static final Logger LOG = LoggerFactory.getLogger(FileDamage.class);
 
     private final StateFiles files;
@@ -41,15 +41,15 @@ final class FileDamage {
         live = Optional.of(links);
     }
 
-    Optional<String> inSnapshot() {
+    public Optional<String> inSnapshot() {
         return current.get().flatMap(DirectorySnapshot::damage);
     }
 
-    Optional<String> inState() {
+    public Optional<String> inState() {
         return live.flatMap(LiveLinks::damage);
     }
 
-    Optional<String> cause() {
+    public Optional<String> cause() {
         return inState().or(this::inSnapshot);
     }
 
@@ -113,7 +113,7 @@ final class FileDamage {
     }
 
     /** Lets the next start verify all files, because damage may be the reason for the halt. */
-    void halted() {
+    public void halted() {
         synchronized (this) {
             hasHalted = true;
         }

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.snapshot;
+package io.consenso.runtime.internal.files;
 
 import io.consenso.Bytes;
 import io.consenso.SnapshotMeta;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Snapshots are written, and {@link #tidy} is called, on one lane.
  */
-final class DirectoryStore implements SnapshotStore {
+public final class DirectoryStore implements SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
 
     private final Storage storage;
@@ -55,7 +55,7 @@ final class DirectoryStore implements SnapshotStore {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    DirectoryStore(Storage storage, String group, StateFiles files) {
+    public DirectoryStore(Storage storage, String group, StateFiles files) {
         this.storage = storage;
         this.group = group;
         this.files = files;
@@ -67,12 +67,12 @@ final class DirectoryStore implements SnapshotStore {
         return files;
     }
 
-    FileDamage damage() {
+    public FileDamage damage() {
         return damage;
     }
 
     /** Reads the list of the newest snapshot, and deletes what a crash has left. */
-    void load() throws IOException {
+    public void load() throws IOException {
         files.prepare();
         try {
             Optional<Stored> newest = heads.latest();
@@ -111,7 +111,7 @@ final class DirectoryStore implements SnapshotStore {
     }
 
     /** Returns the newest snapshot if it is a directory whose list is known. */
-    Optional<DirectorySnapshot> current() {
+    public Optional<DirectorySnapshot> current() {
         try {
             return heads.latest().flatMap(this::withHead);
         } catch (UncheckedIOException e) {
@@ -124,7 +124,7 @@ final class DirectoryStore implements SnapshotStore {
     }
 
     /** Returns empty for a stream, and for a snapshot that was replaced. */
-    Optional<DirectorySnapshot> find(Stored whole) {
+    public Optional<DirectorySnapshot> find(Stored whole) {
         return current().filter(snapshot -> snapshot.whole().equals(whole));
     }
 
@@ -200,7 +200,7 @@ final class DirectoryStore implements SnapshotStore {
     }
 
     /** Starts or continues fetching a directory whose head has this length. */
-    DirectoryFetch fetch(Stored whole, long headBytes) throws IOException {
+    public DirectoryFetch fetch(Stored whole, long headBytes) throws IOException {
         fetching = new DirectoryFetch(this, whole, headBytes);
         return fetching;
     }
@@ -255,7 +255,7 @@ final class DirectoryStore implements SnapshotStore {
     }
 
     /** Deletes the files that no snapshot needs, and a fetch that is outdated. */
-    void tidy() {
+    public void tidy() {
         if (!isCertain) {
             return;
         }
