@@ -37,7 +37,7 @@ final class TimerMutants {
                         "stop-not-announced",
                         "Listeners learn that a halted replica does not lead.",
                         "LoopEnd",
-                        "context.callbacks().announce(wiring.current().progress(), progress());",
+                        "context.callbacks().announce(current.progress(), progress());",
                         "",
                         "ReplicaRoleEventTest#aLeaderHalts"),
                 mutant(

@@ -95,8 +95,7 @@ public final class LiveDirectory {
 
     private LiveLinks build(DirectorySnapshot snapshot) throws IOException {
         if (snapshot.damage().isPresent()) {
-            throw new DamagedSnapshotException(
-                    new IOException(snapshot.damage().get()));
+            throw new DamagedSnapshotException(new IOException(snapshot.damage().get()));
         }
         Path directory = Files.createDirectory(store.files().newLive());
         Set<String> linked = new HashSet<>();

@@ -91,4 +91,9 @@ public record GroupSetup<M>(Optional<Membership> founders, boolean mayFound, Eng
                 + ", without " + continuation.getLostList() + ", by order of " + continuation.getAuthor() + " at "
                 + Instant.ofEpochMilli(continuation.getTimeMillis());
     }
+
+    /** Returns the election timeout of the engine. */
+    public long timeoutNanos() {
+        return engine.electionTimeout().toNanos();
+    }
 }

@@ -43,12 +43,12 @@ final class CommitWatch {
     /** How often this replica has stepped down since the last commit. The fault may hit every leader. */
     private int stepDowns;
 
-    CommitWatch(LoopParts<?> parts, Pacing pacing, SuccessorSearch search) {
+    CommitWatch(String name, LogTail tail, long timeoutNanos, Pacing pacing, SuccessorSearch search) {
+        this.name = name;
+        this.tail = tail;
+        this.timeoutNanos = timeoutNanos;
         this.search = search;
         this.pacing = pacing;
-        name = parts.context().name();
-        tail = parts.log().tail();
-        timeoutNanos = parts.timeoutNanos();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.log.ReplicaLog;
@@ -21,6 +22,7 @@ import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.StoredDamage;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
@@ -40,7 +42,9 @@ import org.slf4j.LoggerFactory;
 public final class CurrentEngine<M> {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentEngine.class);
 
-    private final LoopParts<M> parts;
+    private final LoopLane lane;
+    private final FrameSender frames;
+    private final Snapshots snapshots;
     private final ReplicaContext context;
     private final GroupSetup<M> setup;
     private final ReplicaLog log;
@@ -70,23 +74,31 @@ public final class CurrentEngine<M> {
 
     /** @param restored the snapshot that the state machine has restored */
     CurrentEngine(
-            LoopParts<M> parts,
+            ReplicaContext context,
+            GroupSetup<M> setup,
+            LoopLane lane,
+            ReplicaLog log,
+            FrameSender frames,
+            ApplyLane apply,
+            Snapshots snapshots,
             GroupFormation formation,
             SnapshotDemand demand,
             Pacing pacing,
             ReadAhead readAhead,
             Optional<SnapshotMeta> restored) {
-        this.parts = parts;
-        context = parts.context();
-        setup = parts.setup();
-        log = parts.log();
-        apply = parts.apply();
+        this.lane = lane;
+        this.frames = frames;
+        this.snapshots = snapshots;
+        this.context = context;
+        this.setup = setup;
+        this.log = log;
+        this.apply = apply;
         this.formation = formation;
         this.demand = demand;
         this.pacing = pacing;
         this.readAhead = readAhead;
         this.restored = restored;
-        damage = new StoredDamage(context, setup, log, parts.snapshots().store());
+        damage = new StoredDamage(context, setup, log, snapshots.store());
         founders = log.stored().founders();
         founding = formation.founding();
         isBackup = log.stored().isRestored();
@@ -107,7 +119,7 @@ public final class CurrentEngine<M> {
 
     /** Begins to form a group, unless the storage is bound to one. Any thread. */
     public void found(Membership members) {
-        parts.lane().submit(() -> {
+        lane.submit(() -> {
             if (formation.found(members)) {
                 founding = Optional.of(members);
                 engine = new IdleEngine<>(idleProgress(founding));
@@ -167,8 +179,8 @@ public final class CurrentEngine<M> {
     }
 
     private void beginRepair(StoredDamage.Peers peers) {
-        Repair.Parts tools = new Repair.Parts(
-                context, setup.engine(), damage, log, apply, demand, parts.frames(), parts.lane()::wakeApart);
+        Repair.Parts tools =
+                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, lane::wakeApart);
         Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
@@ -216,7 +228,7 @@ public final class CurrentEngine<M> {
 
     /** Reports that the apply lane cannot read a committed entry. Any thread. */
     public void unreadable(UncheckedIOException cause) {
-        parts.lane().submit(() -> {
+        lane.submit(() -> {
             // A repair may have replaced the entry in the meantime.
             if (repair == null) {
                 throw cause;
@@ -229,26 +241,25 @@ public final class CurrentEngine<M> {
      * Snapshot lane.
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
-        long compactTo =
-                Math.min(kept.trailingFrom(), parts.snapshots().server().servedIndex(kept.servedFrom()));
-        parts.lane().submit(() -> engine.snapshotTaken(meta, compactTo));
+        long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
+        lane.submit(() -> engine.snapshotTaken(meta, compactTo));
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {
-        parts.lane().submit(() -> {
+        lane.submit(() -> {
             handToApply(meta.index());
-            parts.snapshots().transfer().restored();
+            snapshots.transfer().restored();
             engine.snapshotInstalled(meta);
         });
     }
 
     /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
     public void snapshotLost() {
-        parts.lane().submit(parts.snapshots().transfer()::lost);
+        lane.submit(snapshots.transfer()::lost);
     }
 
     public void fetchFailed(Progress.Fetch fetch) {
-        parts.lane().submit(() -> engine.fetchFailed(fetch));
+        lane.submit(() -> engine.fetchFailed(fetch));
     }
 
     boolean isRepairing() {

@@ -6,12 +6,15 @@ import io.consenso.Bytes;
 import io.consenso.Divergence;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.apply.StateFeatures;
 import io.consenso.runtime.internal.digest.DigestSamples;
 import io.consenso.runtime.internal.digest.DivergenceSearch;
 import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.runtime.proto.DigestReport;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
@@ -20,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the comparison of digests with the loop. Loop lane only, unless a method says otherwise. */
 public final class DigestComparison {
-    private final LoopParts<?> parts;
+    private final ReplicaContext context;
+    private final LoopLane lane;
+    private final Sender sender;
+    private final StateFeatures features;
     private final CurrentEngine<?> current;
     private final DigestSamples samples;
     private final Consumer<Throwable> halt;
@@ -28,11 +34,20 @@ public final class DigestComparison {
     /** Created at the first difference or check, so most replicas never have one. */
     private volatile @Nullable DivergenceSearch search;
 
-    DigestComparison(LoopParts<?> parts, CurrentEngine<?> current, Consumer<Throwable> halt) {
-        this.parts = parts;
+    DigestComparison(
+            ReplicaContext context,
+            LoopLane lane,
+            Sender sender,
+            StateFeatures features,
+            CurrentEngine<?> current,
+            Consumer<Throwable> halt) {
+        this.context = context;
+        this.lane = lane;
+        this.sender = sender;
+        this.features = features;
         this.current = current;
         this.halt = halt;
-        samples = new DigestSamples(parts.apply().features().digest(), (peer, sample, isEqual) -> {
+        samples = new DigestSamples(features.digest(), (peer, sample, isEqual) -> {
             if (!isEqual || search != null) {
                 search().compared(peer, sample, isEqual);
             }
@@ -47,7 +62,7 @@ public final class DigestComparison {
 
     /** Compares the digest of the whole state with those of the others. Any thread. */
     public void checked(long index, int digest, boolean isCanonical) {
-        parts.lane().submit(() -> search().checked(index, digest, isCanonical));
+        lane.submit(() -> search().checked(index, digest, isCanonical));
     }
 
     /** Adds the digest to a frame of the engine, if one is due for its receiver. */
@@ -71,8 +86,7 @@ public final class DigestComparison {
     private DivergenceSearch search() {
         DivergenceSearch begun = search;
         if (begun == null) {
-            begun = new DivergenceSearch(
-                    parts.context(), parts.apply().features().digest(), parts.frames()::send, new FromSearch());
+            begun = new DivergenceSearch(context, features.digest(), sender, new FromSearch());
             search = begun;
         }
         return begun;
@@ -86,12 +100,12 @@ public final class DigestComparison {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            parts.lane().lane().after(delayNanos, () -> parts.lane().submit(task::run));
+            lane.lane().after(delayNanos, () -> lane.submit(task::run));
         }
 
         @Override
         public boolean hasFeatures() {
-            return parts.apply().features().isAny();
+            return features.isAny();
         }
 
         @Override

@@ -5,7 +5,6 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
 import io.consenso.PeerId;
-import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogMemory;
@@ -16,16 +15,8 @@ import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.internal.repair.SnapshotSearch;
-import io.consenso.runtime.internal.repair.SnapshotSupplier;
-import io.consenso.runtime.internal.snapshot.Snapshots;
-import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
-import io.consenso.runtime.proto.Block;
-import io.consenso.runtime.proto.LogEnd;
-import io.consenso.runtime.proto.SnapshotChunk;
-import io.consenso.runtime.proto.SnapshotRequest;
 import io.consenso.runtime.proto.StorageMismatch;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
@@ -38,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the frames of the other members. Queues each one for the loop lane, checks it there, and passes it to the part
- * that handles its kind.
+ * Receives the frames of the other members. Queues each one for the loop lane, checks it there, and passes it to the engine
+ * or to {@link RuntimeFrames}.
  *
  * @param <M> the engine's message type
  */
@@ -54,50 +45,52 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private final LoopLane lane;
     private final Inbox inbox;
     private final ReplicaLog log;
-    private final Snapshots snapshots;
     private final EngineFactory<M> protocol;
     private final EngineFactory.Codec<M> codec;
     private final CurrentEngine<M> current;
-    private final ReadyExecutor<M> executor;
     private final DigestComparison digests;
-    private final Ordering ordering;
     private final Operations operations;
     private final Pacing pacing;
     private final LogMemory memory;
     private final GroupFormation formation;
     private final PeerStorages peers;
+    private final RuntimeFrames others;
     private final Runnable flush;
-    private final SnapshotSupplier supplier;
     private final AtomicLong framesDropped = new AtomicLong();
 
     /** @param flush polls the engine and processes the result */
     FrameRouter(
-            LoopParts<M> parts,
-            LoopWiring<M> wiring,
-            ReadyExecutor<M> executor,
+            ReplicaContext context,
+            EngineFactory<M> protocol,
+            LoopLane lane,
+            ReplicaLog log,
+            LogMemory memory,
+            GroupFormation formation,
+            Pacing pacing,
+            CurrentEngine<M> current,
+            ShortPath shortPath,
+            Operations operations,
             DigestComparison digests,
+            RuntimeFrames others,
             Runnable flush) {
-        context = parts.context();
+        this.context = context;
         host = context.node().host();
         addresses = context.node().addresses();
-        shortPath = wiring.shortPath();
-        space = wiring.operations().space();
-        lane = parts.lane();
+        this.shortPath = shortPath;
+        space = operations.space();
+        this.lane = lane;
         inbox = lane.inbox();
-        log = parts.log();
-        snapshots = parts.snapshots();
-        protocol = parts.setup().engine();
+        this.log = log;
+        this.protocol = protocol;
         codec = protocol.codec();
-        current = wiring.current();
-        this.executor = executor;
+        this.current = current;
         this.digests = digests;
-        ordering = wiring.ordering();
-        operations = wiring.operations();
-        pacing = wiring.pacing();
-        memory = wiring.memory();
-        formation = wiring.formation();
-        supplier = wiring.supplier();
+        this.operations = operations;
+        this.pacing = pacing;
+        this.memory = memory;
+        this.formation = formation;
         peers = log.stored().peers();
+        this.others = others;
         this.flush = flush;
     }
 
@@ -225,46 +218,19 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     }
 
     private void dispatch(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
-        Bytes content = envelope.content();
         long now = host.nanoTime();
         Progress progress = current.progress();
         if (StopNotices.isNotice(envelope)) {
-            if (pacing.onStopNotice(from, logEnd(content), progress, now)) {
+            if (pacing.onStopNotice(from, RuntimeFrames.logEnd(envelope.content()), progress, now)) {
                 disconnected(from);
             }
             return;
         }
         pacing.onFrame(from, envelope, progress, now);
-        switch (envelope.kind()) {
-            case ENGINE -> onEngineFrame(from, envelope, frame);
-            case FORWARD -> {
-                Headers.Parsed<Block> block = Headers.parse(content, Block.parser());
-                if (progress.role() == Role.LEADER) {
-                    executor.hurry();
-                    ordering.add(EntryCodec.fromProto(block.header(), block.rest()));
-                }
-            }
-            case SNAPSHOT_REQUEST ->
-                onSnapshotRequest(
-                        from, Headers.parse(content, SnapshotRequest.parser()).header());
-            case SNAPSHOT_CHUNK -> onSnapshotChunk(from, Headers.parse(content, SnapshotChunk.parser()));
-            case STORAGE_MISMATCH, STORAGE_REPLACED, HELLO, HELLO_CONFIRMED, CONFIG_MISMATCH -> {}
-            case SLEEP ->
-                pacing.onSleepRequest(
-                        from, logEnd(content), progress, log.tail().lastIndex(), operations.isReplicaIdle(false), now);
-            case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
-            case DIGESTS -> {
-                if (!peers.isOther(from, envelope.storageId())) {
-                    digests.onReport(from, content);
-                }
-            }
-            case SUCCESSION -> {
-                if (peers.counts(from, envelope.storageId())) {
-                    operations.onSuccession(from, content);
-                }
-            }
-            case WAKE -> formation.removals().tellIfRemoved(from, progress);
-            case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
+        if (envelope.kind() == Envelope.Kind.ENGINE) {
+            onEngineFrame(from, envelope, frame);
+        } else if (!others.receive(from, envelope, progress, now)) {
+            dropped();
         }
     }
 
@@ -309,28 +275,5 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void disconnected(PeerId peer) {
         operations.disconnected(peer);
         current.get().disconnected(peer);
-    }
-
-    private void onSnapshotRequest(PeerId from, SnapshotRequest request) {
-        if (request.hasNeed()) {
-            supplier.onNeed(from, request.getNeed(), current.get(), current.progress(), current.isMember());
-        } else {
-            inbox.tryHoldChunk(Math.min(request.getBytesMax(), context.options().snapshotChunkBytes()))
-                    .ifPresentOrElse(release -> snapshots.server().onRequest(from, request, release), this::dropped);
-        }
-    }
-
-    private void onSnapshotChunk(PeerId from, Headers.Parsed<SnapshotChunk> chunk) throws MalformedFrameException {
-        if (!SnapshotSearch.isAnswer(chunk.header())) {
-            Runnable release = inbox.keepChunk(chunk.rest().length());
-            snapshots.transfer().onChunk(from, chunk.header(), chunk.rest());
-            snapshots.transfer().afterChunks(release);
-        } else {
-            current.onSupply(from, chunk.header());
-        }
-    }
-
-    private static LogEnd logEnd(Bytes content) throws MalformedFrameException {
-        return Headers.parse(content, LogEnd.parser()).header();
     }
 }

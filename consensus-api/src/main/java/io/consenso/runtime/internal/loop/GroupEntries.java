@@ -7,8 +7,11 @@ import io.consenso.Membership;
 import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.member.IdentityProposal;
 import io.consenso.runtime.internal.member.VersionAgreement;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import java.util.Optional;
@@ -18,7 +21,9 @@ import java.util.Optional;
  * timers, checks of the state, and empty ones for a peer that repairs its log. Loop lane only.
  */
 final class GroupEntries {
-    private final LoopParts<?> parts;
+    private final ReplicaContext context;
+    private final GroupSetup<?> setup;
+    private final LogTail tail;
     private final ApplyLane apply;
     private final Ordering ordering;
     private final SnapshotSupplier supplier;
@@ -32,13 +37,21 @@ final class GroupEntries {
     private boolean isConsulted;
     private volatile boolean isCheckWanted;
 
-    GroupEntries(LoopParts<?> parts, Ordering ordering, SnapshotSupplier supplier) {
-        this.parts = parts;
-        apply = parts.apply();
+    GroupEntries(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            LogTail tail,
+            ApplyLane apply,
+            Ordering ordering,
+            SnapshotSupplier supplier) {
+        this.context = context;
+        this.setup = setup;
+        this.tail = tail;
+        this.apply = apply;
         this.ordering = ordering;
         this.supplier = supplier;
-        versions = new VersionAgreement(parts.context().self(), parts.context().version());
-        identity = new IdentityProposal(parts.context());
+        versions = new VersionAgreement(context.self(), context.version());
+        identity = new IdentityProposal(context);
     }
 
     VersionAgreement versions() {
@@ -64,8 +77,8 @@ final class GroupEntries {
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
-                long time = parts.context().host().wallMillis();
-                ordering.propose(engine, EntryCodec.encode(parts.setup().style(), version, logged, time));
+                long time = context.host().wallMillis();
+                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
             }
         }
         return !delaysCommands;
@@ -82,11 +95,10 @@ final class GroupEntries {
         if (isCheckWanted) {
             isCheckWanted = false;
             ordering.proposeTick(engine, true);
-        } else if (apply.appliedIndex() >= parts.log().tail().lastIndex()
-                && apply.features().isTimerDue()) {
+        } else if (apply.appliedIndex() >= tail.lastIndex() && apply.features().isTimerDue()) {
             ordering.proposeTick(engine, false);
         }
-        for (long i = supplier.takeMissingEntries(parts.log().tail().lastIndex()); i > 0; i--) {
+        for (long i = supplier.takeMissingEntries(tail.lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
         }
     }
@@ -112,7 +124,7 @@ final class GroupEntries {
         isCheckWanted = false;
         versions.leaderChanged();
         identity.mayBeLost();
-        inheritedTo = parts.log().tail().lastIndex();
+        inheritedTo = tail.lastIndex();
     }
 
     /** Allows the last proposals to be repeated, because the engine has refused some. */

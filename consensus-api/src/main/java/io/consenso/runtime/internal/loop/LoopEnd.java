@@ -5,8 +5,15 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.ConsensusException;
 import io.consenso.Role;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.log.ReadAhead;
+import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.IdleEngine;
+import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +24,19 @@ import org.slf4j.LoggerFactory;
 public final class LoopEnd {
     private static final Logger LOG = LoggerFactory.getLogger(LoopEnd.class);
 
-    private final LoopParts<?> parts;
-    private final LoopWiring<?> wiring;
     private final ReplicaContext context;
     private final LoopLane lane;
+    private final LogTail tail;
+    private final LogMemory memory;
+    private final ReadAhead readAhead;
+    private final LocalRequests requests;
+    private final ApplyLane apply;
+    private final SnapshotTransfer fetches;
+    private final GroupFormation formation;
+    private final Pacing pacing;
+    private final CurrentEngine<?> current;
+    private final Ordering ordering;
+    private final Operations operations;
 
     /** Created in advance, because the fault may be a lack of memory. */
     private final Runnable halting = this::finishHalt;
@@ -30,11 +46,33 @@ public final class LoopEnd {
     /** Loop lane only. */
     private boolean ended;
 
-    LoopEnd(LoopParts<?> parts, LoopWiring<?> wiring) {
-        this.parts = parts;
-        this.wiring = wiring;
-        context = parts.context();
-        lane = parts.lane();
+    LoopEnd(
+            ReplicaContext context,
+            LoopLane lane,
+            LogTail tail,
+            LogMemory memory,
+            ReadAhead readAhead,
+            LocalRequests requests,
+            ApplyLane apply,
+            SnapshotTransfer fetches,
+            GroupFormation formation,
+            Pacing pacing,
+            CurrentEngine<?> current,
+            Ordering ordering,
+            Operations operations) {
+        this.context = context;
+        this.lane = lane;
+        this.tail = tail;
+        this.memory = memory;
+        this.readAhead = readAhead;
+        this.requests = requests;
+        this.apply = apply;
+        this.fetches = fetches;
+        this.formation = formation;
+        this.pacing = pacing;
+        this.current = current;
+        this.ordering = ordering;
+        this.operations = operations;
     }
 
     Optional<Throwable> fault() {
@@ -43,7 +81,7 @@ public final class LoopEnd {
 
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. */
     Progress progress() {
-        Progress last = wiring.current().progress();
+        Progress last = current.progress();
         if (!lane.isStopped()) {
             return last;
         }
@@ -70,7 +108,7 @@ public final class LoopEnd {
     void writeFailed(Throwable cause) {
         if (cause instanceof IOException) {
             lane.lane().after(ReplicaContext.HAND_OVER_NANOS_MAX, () -> halt(cause));
-            var unused = wiring.operations().resign().thenRun(() -> halt(cause));
+            var unused = operations.resign().thenRun(() -> halt(cause));
         } else {
             halt(cause);
         }
@@ -83,7 +121,7 @@ public final class LoopEnd {
         }
         ConsensusException.Halted reason = context.haltedFault(cause);
         end(reason);
-        parts.apply().halt(reason);
+        apply.halt(reason);
         context.callbacks().tell(listener -> listener.onHalted(cause));
         LOG.error("{}: halted", context.name(), cause);
         tellPeers();
@@ -98,7 +136,7 @@ public final class LoopEnd {
             }
         });
         lane.lane().close();
-        wiring.readAhead().close();
+        readAhead.close();
     }
 
     private void end(ConsensusException.Halted reason) {
@@ -106,22 +144,22 @@ public final class LoopEnd {
         ended = true;
         context.transport().unsubscribe(context.group());
         lane.inbox().close();
-        wiring.ordering().clear();
-        wiring.memory().close();
-        wiring.readAhead().stop();
-        wiring.pacing().stop(context.host().nanoTime());
-        parts.log().tail().close();
-        parts.snapshots().transfer().stop();
-        context.callbacks().announce(wiring.current().progress(), progress());
-        parts.requests().proposals().close(reason);
-        parts.requests().reads().close(reason);
-        parts.requests().remote().endAll();
-        wiring.operations().close(reason);
+        ordering.clear();
+        memory.close();
+        readAhead.stop();
+        pacing.stop(context.host().nanoTime());
+        tail.close();
+        fetches.stop();
+        context.callbacks().announce(current.progress(), progress());
+        requests.proposals().close(reason);
+        requests.reads().close(reason);
+        requests.remote().endAll();
+        operations.close(reason);
     }
 
     private void tellPeers() {
-        if (wiring.formation().isMember()) {
-            wiring.pacing().tellPeers(wiring.current().progress(), lane.lane());
+        if (formation.isMember()) {
+            pacing.tellPeers(current.progress(), lane.lane());
         }
     }
 }

@@ -10,9 +10,14 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.member.Invitations;
@@ -22,6 +27,7 @@ import io.consenso.runtime.internal.member.StorageNaming;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.request.LocalRequests;
+import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
@@ -29,6 +35,7 @@ import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks, a leader
@@ -38,7 +45,11 @@ public final class Operations {
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
     private static final long CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
-    private final LoopParts<?> parts;
+    private final ReplicaContext context;
+    private final LoopLane lane;
+    private final StoredState stored;
+    private final ApplyLane apply;
+    private final SnapshotTransfer fetches;
     private final CurrentEngine<?> current;
     private final SnapshotDemand demand;
     private final GroupFormation formation;
@@ -58,43 +69,53 @@ public final class Operations {
     private final CommitWatch commits;
 
     Operations(
-            LoopParts<?> parts,
-            CurrentEngine<?> current,
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            LoopLane lane,
+            ReplicaLog log,
+            LogMemory memory,
+            LocalRequests requests,
+            FrameSender frames,
+            ApplyLane apply,
+            SnapshotTransfer fetches,
             SnapshotDemand demand,
             GroupFormation formation,
-            GroupEntries groupEntries,
             Pacing pacing,
-            ShortPath shortPath,
-            LogMemory memory) {
-        this.parts = parts;
+            CurrentEngine<?> current,
+            GroupEntries groupEntries,
+            ShortPath shortPath) {
+        this.context = context;
+        this.lane = lane;
+        this.apply = apply;
+        this.fetches = fetches;
+        stored = log.stored();
         this.current = current;
         this.demand = demand;
         this.formation = formation;
         invitations = formation.invitations();
         this.groupEntries = groupEntries;
-        ReplicaContext context = parts.context();
-        EngineFactory<?> protocol = parts.setup().engine();
-        changes = new MembershipRequests(
-                context, parts.log().stored(), invitations, protocol, groupEntries.versions(), parts.apply()::version);
-        naming = new StorageNaming(
-                parts.log().stored().peers(), formation, groupEntries.versions(), parts.apply()::version);
-        wishes =
-                new ReplacementWishes(context, parts.log().stored(), formation.introductions(), this::changeMembership);
+        EngineFactory<?> protocol = setup.engine();
+        changes =
+                new MembershipRequests(context, stored, invitations, protocol, groupEntries.versions(), apply::version);
+        naming = new StorageNaming(stored.peers(), formation, groupEntries.versions(), apply::version);
+        wishes = new ReplacementWishes(context, stored, formation.introductions(), this::changeMembership);
         space = new DiskSpace(context, protocol);
-        kind = parts.setup().kind();
-        tail = parts.log().tail();
-        requests = parts.requests();
+        kind = setup.kind();
+        tail = log.tail();
+        this.requests = requests;
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, kind);
-        redundancy = new Redundancy(parts, pacing, shortPath, space);
-        search = new SuccessorSearch(parts, current, space, memory, transfer);
-        commits = new CommitWatch(parts, pacing, search);
+        redundancy = new Redundancy(context, setup, pacing, shortPath, space);
+        LongSupplier refusals = () -> memory.refusals() + lane.inbox().refusals();
+        search =
+                new SuccessorSearch(context.self(), protocol, log, frames, fetches, refusals, current, space, transfer);
+        commits = new CommitWatch(context.name(), log.tail(), setup.timeoutNanos(), pacing, search);
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
     public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
         transfer.request(to, future, deadlineNanos);
-        parts.lane().wake();
+        lane.wake();
     }
 
     /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
@@ -107,8 +128,8 @@ public final class Operations {
                     returning,
                     isForced,
                     future,
-                    parts.context().deadline(parts.context().host().nanoTime())));
-            parts.lane().wake();
+                    context.deadline(context.host().nanoTime())));
+            lane.wake();
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }
@@ -121,14 +142,14 @@ public final class Operations {
      */
     public CompletableFuture<Void> resign() {
         CompletableFuture<Void> resigned = transfer.resign();
-        parts.lane().wake();
+        lane.wake();
         return resigned;
     }
 
     /** Logs a check of the state, if this replica leads. Any thread. */
     public void check() {
         groupEntries.wantCheck();
-        parts.lane().wake();
+        lane.wake();
     }
 
     /** Any thread. */
@@ -176,7 +197,7 @@ public final class Operations {
                 && requests.isIdle()
                 && (isSteady || (isIdle() && !isInTransition(progress)))
                 // A follower must find out if the leader, which would fire the timer, is gone.
-                && !parts.apply().features().isTimerDue();
+                && !apply.features().isTimerDue();
     }
 
     private boolean isInTransition(Progress progress) {
@@ -258,24 +279,25 @@ public final class Operations {
         catchUp.ask(nowNanos);
     }
 
-    /** Follows a poll, before its messages are sent. */
+    /** Follows a poll, before its changes are written and its messages are sent. */
     void beforeMessages(Progress progress, long nowNanos) {
+        stored.peers().setLeader(progress.role() == Role.LEADER);
+        stored.raise(apply.version());
+        stored.identify(context.identity().groupId());
         catchUp.follow(progress);
         redundancy.follow(progress, catchUp.isReachedBy(progress.commitIndex()), nowNanos);
     }
 
     /** Completes what a poll has decided. */
     void follow(Progress progress, long nowNanos) {
-        parts.requests()
-                .remote()
-                .follow(progress.role() == Role.LEADER, space.refusal().isPresent());
+        requests.remote().follow(progress.role() == Role.LEADER, space.refusal().isPresent());
         transfer.follow(progress, nowNanos);
         changes.follow(progress, nowNanos);
     }
 
     /** Fetches the snapshot that the engine needs, if there is space for it. */
     void fetch(Progress progress) {
-        parts.snapshots().transfer().want(space.allowsFetch() ? progress.fetch() : Optional.empty());
+        fetches.want(space.allowsFetch() ? progress.fetch() : Optional.empty());
     }
 
     /** Does what is due at the end of a run. Returns when the loop must run again. */

@@ -7,7 +7,9 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.internal.LengthPrefixed;
+import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.EntryMaker;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -40,7 +42,8 @@ public final class Ordering {
     /** The objects of a waiting block, and the header of its frame. */
     public static final int BLOCK_COST_BYTES = 256;
 
-    private final LoopParts<?> parts;
+    private final GroupSetup<?> setup;
+    private final ApplyLane apply;
     private final LogMemory memory;
     private final ReplicaContext context;
     private final LocalRequests requests;
@@ -84,20 +87,23 @@ public final class Ordering {
     private long lastMillis;
     private long nextProposal = 1;
 
-    Ordering(LoopParts<?> parts, LogMemory memory) {
-        this.parts = parts;
+    Ordering(
+            ReplicaContext context,
+            GroupSetup<?> setup,
+            LoopLane lane,
+            LocalRequests requests,
+            ApplyLane apply,
+            LogMemory memory) {
+        this.setup = setup;
+        this.apply = apply;
         this.memory = memory;
-        context = parts.context();
-        requests = parts.requests();
+        this.context = context;
+        this.requests = requests;
         proposals = requests.proposals();
         own = requests.session();
-        entries = parts.apply()
-                .replication()
-                .newEntryMaker((atIndex, work, whenExecuted) -> parts.apply()
-                        .execute(
-                                atIndex,
-                                work,
-                                prepared -> parts.lane().submitRoutine(() -> whenExecuted.accept(prepared))));
+        entries = apply.replication()
+                .newEntryMaker((atIndex, work, whenExecuted) -> apply.execute(
+                        atIndex, work, prepared -> lane.submitRoutine(() -> whenExecuted.accept(prepared))));
         random = context.host().random();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
@@ -215,19 +221,19 @@ public final class Ordering {
     void proposeCommands(Engine<?> engine, long commitIndex, long nowNanos) throws MalformedFrameException {
         if (memory.reserveOrWait(nextBytes())) {
             propose(engine, commitIndex);
-        } else if (memory.mustProbe(context.node().log().isWritingSince(nowNanos - parts.timeoutNanos()))) {
+        } else if (memory.mustProbe(context.node().log().isWritingSince(nowNanos - setup.timeoutNanos()))) {
             proposeEmpty(engine);
         }
     }
 
     /** Proposes an entry without effect. */
     void proposeEmpty(Engine<?> engine) {
-        propose(engine, EntryCodec.encode(parts.setup().style(), parts.apply().version(), Optional.empty(), 0));
+        propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
     }
 
     /** Proposes an entry that has only the time, and may ask for a check of the state. */
     void proposeTick(Engine<?> engine, boolean isCheck) {
-        propose(engine, EntryCodec.encodeTick(parts.setup().style(), stamp(), random.nextLong(), isCheck));
+        propose(engine, EntryCodec.encodeTick(setup.style(), stamp(), random.nextLong(), isCheck));
     }
 
     private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {

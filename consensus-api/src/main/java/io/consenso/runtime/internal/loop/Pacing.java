@@ -5,6 +5,8 @@ package io.consenso.runtime.internal.loop;
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.LogEnd;
@@ -21,16 +23,15 @@ final class Pacing {
     private final Sleep sleep;
     private final StopNotices stops;
 
-    Pacing(LoopParts<?> parts) {
-        ReplicaContext context = parts.context();
-        long timeout = parts.timeoutNanos();
-        boolean mayPause = parts.setup().engine().mayPause();
+    Pacing(ReplicaContext context, GroupSetup<?> setup, FrameSender frames) {
+        long timeout = setup.timeoutNanos();
+        boolean mayPause = setup.engine().mayPause();
         int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
         long sleepAfter = mayPause ? context.options().sleepAfter().toNanos() : Long.MAX_VALUE;
         long now = context.host().nanoTime();
-        stops = new StopNotices(context.self(), parts.frames(), timeout);
+        stops = new StopNotices(context.self(), frames, timeout);
         clock = new EngineClock(context.node().awakeGroups(), groupsAtFullSpeed, timeout, now);
-        sleep = new Sleep(context.self(), parts.frames(), clock, sleepAfter, timeout, now);
+        sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
     }
 
     void start(long nowNanos) {

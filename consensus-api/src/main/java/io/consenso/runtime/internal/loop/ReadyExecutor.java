@@ -25,7 +25,6 @@ import java.util.function.Function;
  * @param <M> the engine's message type
  */
 final class ReadyExecutor<M> {
-    private final LoopParts<M> parts;
     private final ReplicaLog log;
     private final FrameSender frames;
     private final LoopLane lane;
@@ -44,24 +43,34 @@ final class ReadyExecutor<M> {
     private final EngineFactory<M> protocol;
     private long polledAtNanos;
 
-    ReadyExecutor(LoopParts<M> parts, LoopWiring<M> wiring, DigestComparison digests, Consumer<Throwable> writeFailed) {
-        this.parts = parts;
-        log = parts.log();
-        frames = parts.frames();
-        lane = parts.lane();
-        shortPath = wiring.shortPath();
-        space = wiring.operations().space();
-        redundancy = wiring.operations().redundancy();
-        encoding = parts.setup().engine().codec()::encode;
-        preparingNow = message -> prepare(message, parts.log().durableCount());
-        notices = new CommitNotices<>(parts.setup().engine(), frames);
-        current = wiring.current();
-        formation = wiring.formation();
-        operations = wiring.operations();
-        pacing = wiring.pacing();
+    ReadyExecutor(
+            EngineFactory<M> protocol,
+            LoopLane lane,
+            ReplicaLog log,
+            FrameSender frames,
+            GroupFormation formation,
+            Pacing pacing,
+            CurrentEngine<M> current,
+            ShortPath shortPath,
+            Operations operations,
+            DigestComparison digests,
+            Consumer<Throwable> writeFailed) {
+        this.log = log;
+        this.frames = frames;
+        this.lane = lane;
+        this.shortPath = shortPath;
+        space = operations.space();
+        redundancy = operations.redundancy();
+        encoding = protocol.codec()::encode;
+        preparingNow = message -> prepare(message, log.durableCount());
+        notices = new CommitNotices<>(protocol, frames);
+        this.current = current;
+        this.formation = formation;
+        this.operations = operations;
+        this.pacing = pacing;
         this.writeFailed = writeFailed;
         this.digests = digests;
-        protocol = parts.setup().engine();
+        this.protocol = protocol;
     }
 
     void execute(Ready<M> polled, long nowNanos) {
@@ -86,9 +95,6 @@ final class ReadyExecutor<M> {
         Ready<M> ready = before.membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
-        log.stored().peers().setLeader(ready.progress().role() == Role.LEADER);
-        log.stored().raise(parts.apply().version());
-        log.stored().identify(parts.context().identity().groupId());
         operations.beforeMessages(ready.progress(), polledAtNanos);
         return ready;
     }

@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
@@ -39,13 +40,13 @@ public final class Redundancy {
     /** @param isOld whether the peer reports a version of the library that lacks {@link Format#MEMBER_CALLS} */
     private record Report(boolean isFit, boolean isOld, long round) {}
 
-    Redundancy(LoopParts<?> parts, Pacing pacing, ShortPath shortPath, DiskSpace space) {
-        context = parts.context();
-        protocol = parts.setup().engine();
+    Redundancy(ReplicaContext context, GroupSetup<?> setup, Pacing pacing, ShortPath shortPath, DiskSpace space) {
+        this.context = context;
+        protocol = setup.engine();
         this.pacing = pacing;
         this.shortPath = shortPath;
         this.space = space;
-        roundNanos = 2 * parts.timeoutNanos();
+        roundNanos = 2 * setup.timeoutNanos();
     }
 
     /** Returns the count from the last time at which this replica led. Any thread. */

@@ -6,22 +6,32 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.DiskLag;
+import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReadAhead;
+import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
+import io.consenso.runtime.internal.repair.SnapshotDemand;
+import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.request.Forwarder;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
+import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
+import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.MemoryBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -70,33 +80,108 @@ public final class ReplicaLoop<M> {
      * @param restored the snapshot that the state machine has restored
      * @throws IOException if the storage has damage that cannot be repaired
      */
-    public ReplicaLoop(LoopParts<M> parts, Optional<SnapshotMeta> restored) throws IOException {
-        context = parts.context();
-        lane = parts.lane();
-        inbox = lane.inbox();
-        tail = parts.log().tail();
-        requests = parts.requests();
-        apply = parts.apply();
-        sender = parts.frames()::send;
-        forwarder = new Forwarder(context, requests, lane::wakeApartForRoutine);
-        LoopWiring<M> wiring = LoopWiring.of(parts, restored);
+    public ReplicaLoop(
+            ReplicaContext context,
+            GroupSetup<M> setup,
+            LoopLane lane,
+            ReplicaLog log,
+            LocalRequests requests,
+            FrameSender frames,
+            ApplyLane apply,
+            Snapshots snapshots,
+            Optional<SnapshotMeta> restored)
+            throws IOException {
+        this.context = context;
+        this.lane = lane;
+        this.requests = requests;
+        this.apply = apply;
         host = context.node().host();
         reserve = context.node().log().space();
+        inbox = lane.inbox();
+        tail = log.tail();
         reads = requests.reads();
-        lag = new DiskLag(parts.log(), parts.timeoutNanos());
-        shortPath = wiring.shortPath();
-        current = wiring.current();
+        sender = frames::send;
+        forwarder = new Forwarder(context, requests, lane::wakeApartForRoutine);
+        lag = new DiskLag(log, setup.timeoutNanos());
+        shortPath = new ShortPath(log.stored().peers());
+
+        MemoryBudget budget = context.node().budget();
+        Runnable wake = lane::wakeApart;
+        memory = new LogMemory(budget, tail, wake);
+        readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
+        ordering = new Ordering(context, setup, lane, requests, apply, memory);
+        SnapshotDemand demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
+        SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
+        GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
+        pacing = new Pacing(context, setup, frames);
+        current = new CurrentEngine<>(
+                context, setup, lane, log, frames, apply, snapshots, formation, demand, pacing, readAhead, restored);
         isMember = current::isMember;
-        ordering = wiring.ordering();
-        groupEntries = wiring.groupEntries();
-        operations = wiring.operations();
-        pacing = wiring.pacing();
-        memory = wiring.memory();
-        readAhead = wiring.readAhead();
-        end = new LoopEnd(parts, wiring);
-        digests = new DigestComparison(parts, current, end::halt);
-        executor = new ReadyExecutor<>(parts, wiring, digests, end::writeFailed);
-        router = new FrameRouter<>(parts, wiring, executor, digests, this::flush);
+        groupEntries = new GroupEntries(context, setup, tail, apply, ordering, supplier);
+        SnapshotTransfer fetches = snapshots.transfer();
+        operations = new Operations(
+                context,
+                setup,
+                lane,
+                log,
+                memory,
+                requests,
+                frames,
+                apply,
+                fetches,
+                demand,
+                formation,
+                pacing,
+                current,
+                groupEntries,
+                shortPath);
+        end = new LoopEnd(
+                context,
+                lane,
+                tail,
+                memory,
+                readAhead,
+                requests,
+                apply,
+                fetches,
+                formation,
+                pacing,
+                current,
+                ordering,
+                operations);
+        digests = new DigestComparison(context, lane, sender, apply.features(), current, end::halt);
+
+        EngineFactory<M> protocol = setup.engine();
+        executor = new ReadyExecutor<>(
+                protocol,
+                lane,
+                log,
+                frames,
+                formation,
+                pacing,
+                current,
+                shortPath,
+                operations,
+                digests,
+                end::writeFailed);
+        SnapshotFrames chunks =
+                new SnapshotFrames(context.options().snapshotChunkBytes(), inbox, snapshots, supplier, current);
+        RuntimeFrames others =
+                new RuntimeFrames(log, formation, pacing, ordering, operations, digests, executor, chunks);
+        router = new FrameRouter<>(
+                context,
+                protocol,
+                lane,
+                log,
+                memory,
+                formation,
+                pacing,
+                current,
+                shortPath,
+                operations,
+                digests,
+                others,
+                this::flush);
         lane.drive(this::run);
         current.begin();
         pacing.start(host.nanoTime());

@@ -7,8 +7,9 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
-import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * Finds out whether the voters could elect a leader and commit without the current one, which cannot commit; see {@link
@@ -32,12 +34,14 @@ final class SuccessorSearch {
     /** A voter catches up until this number of rounds has brought it nothing of what the leader waits for. */
     private static final int STILL_ROUNDS = 2;
 
-    private final LoopParts<?> parts;
+    private final EngineFactory<?> protocol;
+    private final FrameSender frames;
+    private final SnapshotTransfer fetches;
+    private final LongSupplier memoryRefusals;
     private final PeerId self;
     private final ReplicaLog log;
     private final CurrentEngine<?> current;
     private final DiskSpace space;
-    private final LogMemory memory;
     private final LeadershipTransfer transfer;
 
     /** The request of the newest round. */
@@ -55,19 +59,26 @@ final class SuccessorSearch {
     private long stillSinceRound;
     private boolean hasFetched;
 
+    /** @param memoryRefusals counts the entries and frames that were dropped for lack of memory */
     SuccessorSearch(
-            LoopParts<?> parts,
+            PeerId self,
+            EngineFactory<?> protocol,
+            ReplicaLog log,
+            FrameSender frames,
+            SnapshotTransfer fetches,
+            LongSupplier memoryRefusals,
             CurrentEngine<?> current,
             DiskSpace space,
-            LogMemory memory,
             LeadershipTransfer transfer) {
-        this.parts = parts;
+        this.self = self;
+        this.protocol = protocol;
+        this.log = log;
+        this.frames = frames;
+        this.fetches = fetches;
+        this.memoryRefusals = memoryRefusals;
         this.current = current;
         this.space = space;
-        this.memory = memory;
         this.transfer = transfer;
-        self = parts.context().self();
-        log = parts.log();
     }
 
     /** Starts a round of this leader, which waits for the commit of the entries up to the index. */
@@ -129,14 +140,14 @@ final class SuccessorSearch {
      */
     private boolean isStill(Succession request) {
         long received = Math.min(log.tail().lastIndex(), request.getAwaitedIndex());
-        long refused = memory.refusals() + parts.lane().inbox().refusals();
+        long refused = memoryRefusals.getAsLong();
         if (request.getEpoch() != round.getEpoch()
                 || request.getAwaitedIndex() != round.getAwaitedIndex()
                 || received != receivedIndex
                 || current.progress().commitIndex() != commitIndex
                 || refused != refusals
                 || hasFetched
-                || parts.snapshots().transfer().isRestoring()) {
+                || fetches.isRestoring()) {
             stillSinceRound = request.getRound();
         }
         receivedIndex = received;
@@ -185,7 +196,6 @@ final class SuccessorSearch {
 
     private boolean hasQuorum() {
         Membership members = current.progress().membership();
-        EngineFactory<?> protocol = parts.setup().engine();
         return support(members.voters()) >= Math.max(protocol.electionQuorum(members), protocol.writeQuorum(members))
                 && nextVoters(members).stream().allMatch(voters -> 2 * support(voters) > voters.size());
     }
@@ -226,6 +236,6 @@ final class SuccessorSearch {
     }
 
     private void send(PeerId to, Succession message) {
-        parts.frames().send(to, Envelope.Kind.SUCCESSION, Frame.of(Headers.encode(message)));
+        frames.send(to, Envelope.Kind.SUCCESSION, Frame.of(Headers.encode(message)));
     }
 }

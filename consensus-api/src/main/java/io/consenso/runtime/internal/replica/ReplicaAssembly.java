@@ -23,7 +23,6 @@ import io.consenso.runtime.internal.log.StartChecks;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.loop.Gathering;
 import io.consenso.runtime.internal.loop.LoopLane;
-import io.consenso.runtime.internal.loop.LoopParts;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -123,7 +122,14 @@ final class ReplicaAssembly {
             snapshots = Snapshots.of(context, setup.kind(), store, frames, new FromSnapshots());
             log = new ReplicaLog(context, state, tail);
             loop = new ReplicaLoop<>(
-                    new LoopParts<>(context, setup, lane, log, requests, frames, apply, snapshots),
+                    context,
+                    setup,
+                    lane,
+                    log,
+                    requests,
+                    frames,
+                    apply,
+                    snapshots,
                     newest.map(SnapshotStore.Stored::meta));
         } catch (Throwable t) {
             // The restored sessions use the memory budget, and a state in files is open.
