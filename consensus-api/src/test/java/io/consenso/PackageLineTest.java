@@ -52,6 +52,7 @@ class PackageLineTest {
                     "apply",
                     "member",
                     "repair",
+                    "pace",
                     "loop",
                     "remote",
                     "replica")

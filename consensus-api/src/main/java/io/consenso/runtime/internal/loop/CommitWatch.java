@@ -6,6 +6,7 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.proto.Succession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -17,6 +17,7 @@ import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.IdleEngine;
 import io.consenso.runtime.internal.repair.Repair;
 import io.consenso.runtime.internal.repair.SnapshotDemand;

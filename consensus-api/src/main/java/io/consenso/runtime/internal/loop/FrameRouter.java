@@ -15,6 +15,7 @@ import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.AddressBook;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.StorageMismatch;
@@ -220,7 +221,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     private void dispatch(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
         long now = host.nanoTime();
         Progress progress = current.progress();
-        if (StopNotices.isNotice(envelope)) {
+        if (Pacing.isStopNotice(envelope)) {
             if (pacing.onStopNotice(from, RuntimeFrames.logEnd(envelope.content()), progress, now)) {
                 disconnected(from);
             }

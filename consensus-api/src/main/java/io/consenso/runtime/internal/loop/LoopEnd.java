@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.IdleEngine;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;

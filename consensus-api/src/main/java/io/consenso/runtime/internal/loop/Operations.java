@@ -25,6 +25,7 @@ import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.member.ReplacementWishes;
 import io.consenso.runtime.internal.member.StorageNaming;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;

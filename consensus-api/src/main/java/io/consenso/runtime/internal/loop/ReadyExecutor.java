@@ -10,6 +10,7 @@ import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.Frame;
 import io.consenso.spi.Log;

@@ -9,6 +9,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Format;
 import java.util.Map;

@@ -20,6 +20,7 @@ import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.request.Forwarder;

@@ -9,6 +9,7 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.loop;
+package io.consenso.runtime.internal.pace;
 
 import io.consenso.PeerId;
 import io.consenso.Role;

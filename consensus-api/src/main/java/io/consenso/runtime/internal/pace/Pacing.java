@@ -1,6 +1,6 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.runtime.internal.loop;
+package io.consenso.runtime.internal.pace;
 
 import io.consenso.PeerId;
 import io.consenso.engine.Progress;
@@ -18,12 +18,12 @@ import java.util.function.BooleanSupplier;
  * Decides how fast the time of the engine passes: not at all while the group sleeps, and slowly while many groups are
  * awake. Joins {@link Sleep}, {@link EngineClock} and {@link StopNotices} for the loop. Loop lane only.
  */
-final class Pacing {
+public final class Pacing {
     private final EngineClock clock;
     private final Sleep sleep;
     private final StopNotices stops;
 
-    Pacing(ReplicaContext context, GroupSetup<?> setup, FrameSender frames) {
+    public Pacing(ReplicaContext context, GroupSetup<?> setup, FrameSender frames) {
         long timeout = setup.timeoutNanos();
         boolean mayPause = setup.engine().mayPause();
         int groupsAtFullSpeed = mayPause ? context.options().groupsAtFullSpeed() : Integer.MAX_VALUE;
@@ -34,38 +34,38 @@ final class Pacing {
         sleep = new Sleep(context.self(), frames, clock, sleepAfter, timeout, now);
     }
 
-    void start(long nowNanos) {
+    public void start(long nowNanos) {
         clock.start(nowNanos);
     }
 
-    void stop(long nowNanos) {
+    public void stop(long nowNanos) {
         clock.stop(nowNanos);
     }
 
     /** Tells the members that this replica has stopped. */
-    void tellPeers(Progress last, Host.Lane lane) {
+    public void tellPeers(Progress last, Host.Lane lane) {
         stops.stopped(last, lane);
     }
 
     /** Returns the time of the engine. */
-    long time(long nowNanos) {
+    public long time(long nowNanos) {
         return clock.time(nowNanos);
     }
 
-    int slowdown() {
+    public int slowdown() {
         return clock.slowdown();
     }
 
-    boolean isAsleep() {
+    public boolean isAsleep() {
         return sleep.isAsleep();
     }
 
-    boolean isSilent(PeerId peer) {
+    public boolean isSilent(PeerId peer) {
         return sleep.isSilent(peer);
     }
 
     /** Records a frame other than a stop notice. */
-    void onFrame(PeerId from, Envelope envelope, Progress progress, long nowNanos) {
+    public void onFrame(PeerId from, Envelope envelope, Progress progress, long nowNanos) {
         sleep.onFrame(from, envelope.kind(), progress, nowNanos);
         clock.heard(from, nowNanos);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
@@ -74,24 +74,30 @@ final class Pacing {
     }
 
     /** Returns whether further frames of the engine with the same slowdown need only {@link #onLeaderFrame}. */
-    boolean hasNoted(PeerId peer) {
+    public boolean hasNoted(PeerId peer) {
         return !sleep.isAsleep() && clock.isPresent(peer);
     }
 
-    void onLeaderFrame(long nowNanos) {
+    public void onLeaderFrame(long nowNanos) {
         sleep.heardLeader(nowNanos);
     }
 
-    void onSleepRequest(PeerId from, LogEnd end, Progress progress, long lastIndex, boolean isIdle, long nowNanos) {
+    public void onSleepRequest(
+            PeerId from, LogEnd end, Progress progress, long lastIndex, boolean isIdle, long nowNanos) {
         sleep.onRequest(from, end, progress, lastIndex, isIdle && stops.hasLeader(progress), nowNanos);
     }
 
-    void onAsleep(PeerId from, LogEnd end, Progress progress) {
+    public void onAsleep(PeerId from, LogEnd end, Progress progress) {
         sleep.onAnswer(from, end, progress);
     }
 
+    /** Returns whether the frame is for {@link #onStopNotice}. */
+    public static boolean isStopNotice(Envelope envelope) {
+        return StopNotices.isNotice(envelope);
+    }
+
     /** Returns whether the sender counts as disconnected. */
-    boolean onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
+    public boolean onStopNotice(PeerId from, LogEnd notice, Progress progress, long nowNanos) {
         boolean hasStopped = stops.receive(from, notice, progress);
         if (hasStopped) {
             onDisconnect(from, progress, nowNanos);
@@ -102,7 +108,7 @@ final class Pacing {
         return hasStopped;
     }
 
-    void onDisconnect(PeerId peer, Progress progress, long nowNanos) {
+    public void onDisconnect(PeerId peer, Progress progress, long nowNanos) {
         // The transport also reports the nodes of other groups.
         if (progress.membership().contains(peer) || progress.leader().equals(Optional.of(peer))) {
             sleep.onDisconnect(peer, progress, nowNanos);
@@ -111,7 +117,7 @@ final class Pacing {
     }
 
     /** Wakes a leader that has work. Call it before {@link #chooseSpeed}: its next frames must report the speed. */
-    void wakeLeader(long nowNanos) {
+    public void wakeLeader(long nowNanos) {
         sleep.end(nowNanos);
     }
 
@@ -120,7 +126,7 @@ final class Pacing {
      *
      * @param isUrgent whether the application waits for a change of the members
      */
-    void chooseSpeed(Ready<?> ready, long lastIndex, boolean isUrgent, long nowNanos) {
+    public void chooseSpeed(Ready<?> ready, long lastIndex, boolean isUrgent, long nowNanos) {
         if (isUrgent) {
             clock.speedUp(nowNanos);
         }
@@ -128,12 +134,12 @@ final class Pacing {
     }
 
     /** Tells the members if this leader has stepped down. */
-    void follow(Progress before, Progress after) {
+    public void follow(Progress before, Progress after) {
         stops.follow(before, after);
     }
 
     /** Falls asleep or wakes up at the end of a run. Returns when the loop must run again. */
-    long settle(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
+    public long settle(Progress progress, boolean isIdle, BooleanSupplier isMember, long nowNanos) {
         long sleepAt = sleep.follow(progress, isIdle, isMember, nowNanos);
         return Math.min(clock.wakeAt(), sleepAt);
     }
