@@ -71,8 +71,8 @@ final class RuntimeMutants {
                         "write-reported-when-handed-over",
                         "A write is reported to the engine only when it is on disk.",
                         "ReadyExecutor",
-                        "writeFailed, () -> { frames.send(promises); lane.submitRoutine(() -> persisted(batch, count, engineWrote)); });",
-                        "writeFailed, () -> frames.send(promises)); lane.submitRoutine(() -> persisted(batch, count, engineWrote));"),
+                        "writeFailed, () -> { frames.send(promises); lane.submit(Reason.ROUTINE, () -> persisted(batch, count, engineWrote)); });",
+                        "writeFailed, () -> frames.send(promises)); lane.submit(Reason.ROUTINE, () -> persisted(batch, count, engineWrote));"),
                 mutant(
                         "log-lane-reports-before-it-writes",
                         "The log lane reports a write only after the sync.",

@@ -15,6 +15,8 @@ import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.pace.Pacing;
@@ -120,7 +122,7 @@ public final class CurrentEngine<M> {
 
     /** Begins to form a group, unless the storage is bound to one. Any thread. */
     public void found(Membership members) {
-        lane.submit(() -> {
+        lane.submit(Reason.DUTY, () -> {
             if (formation.found(members)) {
                 founding = Optional.of(members);
                 engine = new IdleEngine<>(idleProgress(founding));
@@ -180,8 +182,8 @@ public final class CurrentEngine<M> {
     }
 
     private void beginRepair(StoredDamage.Peers peers) {
-        Repair.Parts tools =
-                new Repair.Parts(context, setup.engine(), damage, log, apply, demand, frames, lane::wakeApart);
+        Repair.Parts tools = new Repair.Parts(
+                context, setup.engine(), damage, log, apply, demand, frames, () -> lane.wake(Reason.DUTY, Place.APART));
         Repair<M> begun = new Repair<>(tools, peers, progress);
         engine = begun;
         repair = begun;
@@ -229,7 +231,7 @@ public final class CurrentEngine<M> {
 
     /** Reports that the apply lane cannot read a committed entry. Any thread. */
     public void unreadable(UncheckedIOException cause) {
-        lane.submit(() -> {
+        lane.submit(Reason.DUTY, () -> {
             // A repair may have replaced the entry in the meantime.
             if (repair == null) {
                 throw cause;
@@ -243,11 +245,11 @@ public final class CurrentEngine<M> {
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
-        lane.submit(() -> engine.snapshotTaken(meta, compactTo));
+        lane.submit(Reason.DUTY, () -> engine.snapshotTaken(meta, compactTo));
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {
-        lane.submit(() -> {
+        lane.submit(Reason.DUTY, () -> {
             handToApply(meta.index());
             snapshots.transfer().restored();
             engine.snapshotInstalled(meta);
@@ -256,11 +258,11 @@ public final class CurrentEngine<M> {
 
     /** Reports that a fetched snapshot was damaged before the state machine could restore it. */
     public void snapshotLost() {
-        lane.submit(snapshots.transfer()::lost);
+        lane.submit(Reason.DUTY, snapshots.transfer()::lost);
     }
 
     public void fetchFailed(Progress.Fetch fetch) {
-        lane.submit(() -> engine.fetchFailed(fetch));
+        lane.submit(Reason.DUTY, () -> engine.fetchFailed(fetch));
     }
 
     boolean isRepairing() {

@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.apply.StateFeatures;
 import io.consenso.runtime.internal.digest.DigestSamples;
 import io.consenso.runtime.internal.digest.DivergenceSearch;
 import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -62,7 +63,7 @@ public final class DigestComparison {
 
     /** Compares the digest of the whole state with those of the others. Any thread. */
     public void checked(long index, int digest, boolean isCanonical) {
-        lane.submit(() -> search().checked(index, digest, isCanonical));
+        lane.submit(Reason.DUTY, () -> search().checked(index, digest, isCanonical));
     }
 
     /** Adds the digest to a frame of the engine, if one is due for its receiver. */
@@ -100,7 +101,7 @@ public final class DigestComparison {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            lane.lane().after(delayNanos, () -> lane.submit(task::run));
+            lane.lane().after(delayNanos, () -> lane.submit(Reason.DUTY, task::run));
         }
 
         @Override

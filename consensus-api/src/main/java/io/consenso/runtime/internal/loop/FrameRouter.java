@@ -11,6 +11,8 @@ import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.PeerStorages;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.WriteCounts;
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.AddressBook;
@@ -101,10 +103,10 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         if (!inbox.addFrame(from, frame)) {
             framesDropped.addAndGet(lane.isStopped() ? 0 : 1);
         } else if (frame.length() <= Inbox.SMALL_FRAME_BYTES) {
-            lane.wakeAfterPass();
+            lane.wake(Reason.ROUTINE, Place.AFTER_PASS);
         } else {
             // The long frames of a pass could fill the share of the inbox.
-            lane.wakeForRoutine();
+            lane.wake(Reason.ROUTINE, Place.HERE);
         }
     }
 
@@ -112,8 +114,8 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     @Override
     public void onConnect(PeerId peer) {
         if (!lane.isStopped() && formation.invitations().awaitsReplies()) {
-            inbox.add(() -> formation.invitations().onConnect(peer));
-            lane.wakeApart();
+            inbox.add(Reason.DUTY, () -> formation.invitations().onConnect(peer));
+            lane.wake(Reason.DUTY, Place.APART);
         }
     }
 
@@ -121,11 +123,11 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     @Override
     public void onDisconnect(PeerId peer) {
         if (!lane.isStopped()) {
-            inbox.add(() -> {
+            inbox.add(Reason.DUTY, () -> {
                 pacing.onDisconnect(peer, current.progress(), host.nanoTime());
                 disconnected(peer);
             });
-            lane.wakeApart();
+            lane.wake(Reason.DUTY, Place.APART);
         }
     }
 

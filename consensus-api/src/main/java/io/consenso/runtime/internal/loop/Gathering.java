@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.spi.Host;
@@ -39,11 +41,11 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
     @Override
     public void accept(LocalRequests.Wake wake) {
         switch (wake) {
-            case NOW -> lane.wakeForRoutine();
+            case NOW -> lane.wake(Reason.ROUTINE, Place.HERE);
             case SOON -> {
                 joinedAtNanos.lazySet(host.nanoTime());
                 if (!tryWaitOnTransport()) {
-                    lane.wakeApartForRoutine();
+                    lane.wake(Reason.ROUTINE, Place.APART);
                 }
             }
             case JOINS -> joinedAtNanos.lazySet(host.nanoTime());
@@ -70,6 +72,6 @@ public final class Gathering implements Consumer<LocalRequests.Wake> {
             Thread.yield();
             now = host.nanoTime();
         }
-        lane.wakeForRoutine();
+        lane.wake(Reason.ROUTINE, Place.HERE);
     }
 }

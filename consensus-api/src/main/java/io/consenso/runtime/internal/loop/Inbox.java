@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.snapshot.FetchWindow;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.spi.MemoryBudget;
@@ -118,13 +119,8 @@ final class Inbox {
         served = budget.open(Use.INBOX);
     }
 
-    void add(Input input) {
-        push(new Task(input, false));
-    }
-
-    /** Adds an input that only concerns commands, so that the loop stays on its {@link ShortPath}. */
-    void addRoutine(Input input) {
-        push(new Task(input, true));
+    void add(Reason reason, Input input) {
+        push(new Task(input, reason == Reason.ROUTINE));
     }
 
     /** Adds a frame of a member. Returns false if the budget has no room for it. */

@@ -27,6 +27,31 @@ public final class LoopLane {
     private volatile boolean stopped;
     private long timerAtNanos = Long.MAX_VALUE;
 
+    /** Why the loop must run. */
+    public enum Reason {
+        /** Frames, commands, queries or timeouts. The run may take the {@link ShortPath}. */
+        ROUTINE,
+
+        /** Anything else. The run is a full one. */
+        DUTY
+    }
+
+    /** Where the loop runs. */
+    public enum Place {
+        /** On the calling thread, if the lane is idle. The caller must hold no lock. */
+        HERE,
+
+        /** Never on the calling thread. That may go on and submit more requests, which then share a batch. */
+        APART,
+
+        /**
+         * As {@link #HERE}, but a thread of the transport first delivers the other frames of its pass, so the loop runs
+         * once for all of them. Only for an item of the inbox. Any other wake-up overtakes this one, in case that thread
+         * blocks.
+         */
+        AFTER_PASS
+    }
+
     public LoopLane(ReplicaContext context) {
         lane = context.host().lightLane(context.name() + "-loop");
         running = lane.repeated(this::run);
@@ -48,69 +73,44 @@ public final class LoopLane {
     }
 
     /** Adds an input for the next run. Any thread. */
-    void submit(Inbox.Input input) {
+    void submit(Reason reason, Inbox.Input input) {
         if (!stopped) {
-            inbox.add(input);
-            wakeForRoutine();
+            // The input keeps the reason, because the next run may have no time for it.
+            inbox.add(reason, input);
+            wake(Reason.ROUTINE, Place.HERE);
         }
     }
 
-    /** Adds an input that only concerns commands. Any thread. */
-    void submitRoutine(Inbox.Input input) {
-        if (!stopped) {
-            inbox.addRoutine(input);
-            wakeForRoutine();
+    /** Schedules a run, unless one is scheduled. Any thread. */
+    public void wake(Reason reason, Place place) {
+        if (reason == Reason.DUTY) {
+            isDisturbed = true;
         }
-    }
-
-    /** Schedules a run that looks at everything. Any thread. */
-    public void wake() {
-        isDisturbed = true;
-        wakeForRoutine();
-    }
-
-    /** Does the same as {@link #wake}, but never runs the loop on the calling thread. */
-    void wakeApart() {
-        isDisturbed = true;
-        wakeApartForRoutine();
-    }
-
-    /** Schedules a run for inputs, commands, queries or timeouts. Any thread. */
-    public void wakeForRoutine() {
-        if (trySchedule()) {
+        if ((place == Place.AFTER_PASS && tryAwaitPass()) || !trySchedule()) {
+            return;
+        }
+        if (place == Place.APART) {
+            lane.defer(running);
+        } else {
             lane.execute(running);
         }
     }
 
-    /**
-     * Does the same as {@link #wakeForRoutine}, but never runs the loop on the calling thread. A thread of the application
-     * may propose further commands. These share a batch while another thread wakes up.
-     */
-    public void wakeApartForRoutine() {
-        if (trySchedule()) {
-            lane.defer(running);
-        }
-    }
-
-    /**
-     * Schedules a run for a frame. A thread of the transport first delivers the other frames of its pass, so the loop runs
-     * once for all of them. Any other wake-up overtakes this one, in case that thread blocks.
-     */
-    void wakeAfterPass() {
+    private boolean tryAwaitPass() {
         if (awaitsPass) {
-            return;
+            return true;
         }
         if (Thread.currentThread() instanceof LendingThread thread && thread.afterPass(passEnded)) {
             awaitsPass = true;
-        } else {
-            wakeForRoutine();
+            return true;
         }
+        return false;
     }
 
     private void onPassEnded() {
         awaitsPass = false;
         if (!inbox.isDrained()) {
-            wakeForRoutine();
+            wake(Reason.ROUTINE, Place.HERE);
         }
     }
 
@@ -118,7 +118,7 @@ public final class LoopLane {
         return !stopped && scheduled == 0 && SCHEDULED.compareAndSet(this, 0, 1);
     }
 
-    /** Returns whether {@link #wake} or {@link #wakeApart} was called since the last call. Loop lane. */
+    /** Returns whether the loop was woken for a duty since the last call. Loop lane. */
     boolean takeDisturbance() {
         if (!isDisturbed) {
             return false;
@@ -128,14 +128,14 @@ public final class LoopLane {
     }
 
     /** Runs the loop at this time at the latest. Loop lane. */
-    void wakeAt(long atNanos, long nowNanos) {
+    void setTimer(long atNanos, long nowNanos) {
         if (atNanos < timerAtNanos) {
             timerAtNanos = atNanos;
             lane.after(Math.max(0, atNanos - nowNanos), () -> {
                 // Otherwise an earlier timer has replaced this one, and its run has set the next timer.
                 if (atNanos == timerAtNanos) {
                     timerAtNanos = Long.MAX_VALUE;
-                    wakeForRoutine();
+                    wake(Reason.ROUTINE, Place.HERE);
                 }
             });
         }
@@ -146,7 +146,7 @@ public final class LoopLane {
         if (!stopped) {
             step.run();
             if (!inbox.isEmpty()) {
-                wakeForRoutine();
+                wake(Reason.ROUTINE, Place.HERE);
             }
         }
     }

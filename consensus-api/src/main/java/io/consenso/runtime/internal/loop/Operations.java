@@ -18,6 +18,8 @@ import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.Greeting;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.member.Invitations;
@@ -116,7 +118,7 @@ public final class Operations {
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
     public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
         transfer.request(to, future, deadlineNanos);
-        lane.wake();
+        lane.wake(Reason.DUTY, Place.HERE);
     }
 
     /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
@@ -130,7 +132,7 @@ public final class Operations {
                     isForced,
                     future,
                     context.deadline(context.host().nanoTime())));
-            lane.wake();
+            lane.wake(Reason.DUTY, Place.HERE);
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }
@@ -143,14 +145,14 @@ public final class Operations {
      */
     public CompletableFuture<Void> resign() {
         CompletableFuture<Void> resigned = transfer.resign();
-        lane.wake();
+        lane.wake(Reason.DUTY, Place.HERE);
         return resigned;
     }
 
     /** Logs a check of the state, if this replica leads. Any thread. */
     public void check() {
         groupEntries.wantCheck();
-        lane.wake();
+        lane.wake(Reason.DUTY, Place.HERE);
     }
 
     /** Any thread. */

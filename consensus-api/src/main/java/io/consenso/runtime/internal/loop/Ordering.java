@@ -11,6 +11,7 @@ import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.EntryMaker;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.node.LongQueue;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
@@ -103,7 +104,7 @@ public final class Ordering {
         own = requests.session();
         entries = apply.replication()
                 .newEntryMaker((atIndex, work, whenExecuted) -> apply.execute(
-                        atIndex, work, prepared -> lane.submitRoutine(() -> whenExecuted.accept(prepared))));
+                        atIndex, work, prepared -> lane.submit(Reason.ROUTINE, () -> whenExecuted.accept(prepared))));
         random = context.host().random();
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }

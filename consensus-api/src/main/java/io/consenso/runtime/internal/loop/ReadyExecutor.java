@@ -9,6 +9,7 @@ import io.consenso.engine.Progress;
 import io.consenso.engine.Ready;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.wire.Envelope;
@@ -140,7 +141,7 @@ final class ReadyExecutor<M> {
         // A leader handles the answers of its followers while it writes.
         log.write(change, current.progress().role() == Role.LEADER, writeFailed, () -> {
             frames.send(promises);
-            lane.submitRoutine(() -> persisted(batch, count, engineWrote));
+            lane.submit(Reason.ROUTINE, () -> persisted(batch, count, engineWrote));
         });
     }
 

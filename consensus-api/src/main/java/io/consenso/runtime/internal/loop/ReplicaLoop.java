@@ -17,6 +17,8 @@ import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.log.ReadAhead;
 import io.consenso.runtime.internal.log.ReplicaLog;
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
@@ -102,12 +104,12 @@ public final class ReplicaLoop<M> {
         tail = log.tail();
         reads = requests.reads();
         sender = frames::send;
-        forwarder = new Forwarder(context, requests, lane::wakeApartForRoutine);
+        forwarder = new Forwarder(context, requests, () -> lane.wake(Reason.ROUTINE, Place.APART));
         lag = new DiskLag(log, setup.timeoutNanos());
         shortPath = new ShortPath(log.stored().peers());
 
         MemoryBudget budget = context.node().budget();
-        Runnable wake = lane::wakeApart;
+        Runnable wake = () -> lane.wake(Reason.DUTY, Place.APART);
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         ordering = new Ordering(context, setup, lane, requests, apply, memory);
@@ -218,7 +220,7 @@ public final class ReplicaLoop<M> {
             if (isProcessing || !current.tryRepair()) {
                 end.halt(e);
             }
-            lane.wake();
+            lane.wake(Reason.DUTY, Place.HERE);
         } catch (Throwable t) {
             end.halt(t);
         }
@@ -272,7 +274,7 @@ public final class ReplicaLoop<M> {
                 && ordering.follow(ready.persist().entries(), progress)
                 && mayPropose(progress)
                 && !memory.isWaiting()) {
-            lane.wakeForRoutine();
+            lane.wake(Reason.ROUTINE, Place.HERE);
         }
         if (isFull) {
             operations.follow(progress, now);
@@ -296,7 +298,7 @@ public final class ReplicaLoop<M> {
             forwarder.leaderChanged();
             groupEntries.leaderChanged();
             if (progress.leader().isPresent()) {
-                lane.wake();
+                lane.wake(Reason.DUTY, Place.HERE);
             }
         }
         if (!progress.refused().isEmpty()) {
@@ -327,7 +329,7 @@ public final class ReplicaLoop<M> {
     private void expireRequests(Optional<PeerId> leader, long now) {
         if (requests.proposals().expire(now, leader)) {
             forwarder.commandExpired();
-            lane.wakeForRoutine();
+            lane.wake(Reason.ROUTINE, Place.HERE);
         }
         if (reads.expire(now, leader)) {
             apply.dropLate(now);
@@ -351,7 +353,7 @@ public final class ReplicaLoop<M> {
             shortPath.end(operations.hasLeftNothing(progress), now);
         }
         shortPath.leaveUnless(!pacing.isAsleep());
-        lane.wakeAt(Math.min(wakeAt, Math.min(executor.wakeAt(), requests.wakeAt(now, pacing.slowdown()))), now);
+        lane.setTimer(Math.min(wakeAt, Math.min(executor.wakeAt(), requests.wakeAt(now, pacing.slowdown()))), now);
     }
 
     /**
@@ -359,7 +361,7 @@ public final class ReplicaLoop<M> {
      * do not wait any more. Any thread.
      */
     public void order(CommandBlock block, Runnable release) {
-        inbox.addRoutine(new Inbox.Input() {
+        inbox.add(Reason.ROUTINE, new Inbox.Input() {
             @Override
             public void run() throws MalformedFrameException {
                 if (current.progress().role() == Role.LEADER) {
@@ -375,7 +377,7 @@ public final class ReplicaLoop<M> {
                 release.run();
             }
         });
-        lane.wakeAfterPass();
+        lane.wake(Reason.ROUTINE, Place.AFTER_PASS);
     }
 
     /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */

@@ -23,6 +23,8 @@ import io.consenso.runtime.internal.log.StartChecks;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.loop.Gathering;
 import io.consenso.runtime.internal.loop.LoopLane;
+import io.consenso.runtime.internal.loop.LoopLane.Place;
+import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.CloseWait;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -171,7 +173,7 @@ final class ReplicaAssembly {
                 ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server(), members))
                 : Optional.empty();
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
-        lane.wake();
+        lane.wake(Reason.DUTY, Place.HERE);
         apply.start();
         snapshots.start();
     }
@@ -253,7 +255,7 @@ final class ReplicaAssembly {
     private final class FromApply implements ApplyLane.Events {
         @Override
         public void wake() {
-            lane.wake();
+            lane.wake(Reason.DUTY, Place.HERE);
         }
 
         @Override
