@@ -13,7 +13,7 @@ import java.util.Optional;
  * snapshot and a repair. The commit index of a follower does not tell, because it covers only received entries. So the
  * replica requests one linearizable read. Loop lane only, except {@link #isReachedBy}.
  */
-public final class CatchUp {
+final class CatchUp {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final CurrentEngine<?> current;
@@ -36,7 +36,7 @@ public final class CatchUp {
     }
 
     /** Returns whether a replica at this index has caught up. A witness has nothing to apply. Any thread. */
-    public boolean isReachedBy(long index) {
+    boolean isReachedBy(long index) {
         return !hasState || index >= goal;
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the comparison of digests with the loop. Loop lane only, unless a method says otherwise. */
-public final class DigestComparison {
+final class DigestComparison {
     private final ReplicaContext context;
     private final LoopLane lane;
     private final Sender sender;
@@ -56,13 +56,13 @@ public final class DigestComparison {
     }
 
     /** Returns the replicas that are known to differ. Any thread. */
-    public List<Divergence> known() {
+    List<Divergence> known() {
         DivergenceSearch begun = search;
         return begun == null ? List.of() : begun.known();
     }
 
     /** Compares the digest of the whole state with those of the others. Any thread. */
-    public void checked(long index, int digest, boolean isCanonical) {
+    void checked(long index, int digest, boolean isCanonical) {
         lane.submit(Reason.DUTY, () -> search().checked(index, digest, isCanonical));
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stops a replica, because of a fault or because it is closed. Any thread. */
-public final class LoopEnd {
+final class LoopEnd {
     private static final Logger LOG = LoggerFactory.getLogger(LoopEnd.class);
 
     private final ReplicaContext context;
@@ -91,7 +91,7 @@ public final class LoopEnd {
     }
 
     /** Stops the replica permanently because of a fault. All waiting requests fail. */
-    public void halt(Throwable cause) {
+    void halt(Throwable cause) {
         if (lane.isStopped()) {
             return;
         }
@@ -129,7 +129,7 @@ public final class LoopEnd {
     }
 
     /** Stops the replica without a fault, and ends the lane. */
-    public void close() {
+    void close() {
         lane.lane().execute(() -> {
             if (!ended) {
                 end(ReplicaContext.closedFault());

@@ -44,7 +44,7 @@ import java.util.function.LongSupplier;
  * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks, a leader
  * that cannot commit, catching up, and snapshots that others wait for. Loop lane only, unless a method says otherwise.
  */
-public final class Operations {
+final class Operations {
     /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
     private static final long CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -116,14 +116,13 @@ public final class Operations {
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
-    public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+    void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
         transfer.request(to, future, deadlineNanos);
         lane.wake(Reason.DUTY, Place.HERE);
     }
 
     /** Changes the members of the group; see {@link MembershipRequests.Request}. Any thread. */
-    public CompletableFuture<Membership> changeMembership(
-            Membership requested, Optional<PeerId> returning, boolean isForced) {
+    CompletableFuture<Membership> changeMembership(Membership requested, Optional<PeerId> returning, boolean isForced) {
         CompletableFuture<Membership> future = new CompletableFuture<>();
         try {
             changes.add(new MembershipRequests.Request(
@@ -143,30 +142,19 @@ public final class Operations {
      * Hands leadership over, because this replica will stop. The future completes when another replica leads, or when
      * none can take over. Any thread.
      */
-    public CompletableFuture<Void> resign() {
+    CompletableFuture<Void> resign() {
         CompletableFuture<Void> resigned = transfer.resign();
         lane.wake(Reason.DUTY, Place.HERE);
         return resigned;
     }
 
-    /** Logs a check of the state, if this replica leads. Any thread. */
-    public void check() {
-        groupEntries.wantCheck();
-        lane.wake(Reason.DUTY, Place.HERE);
-    }
-
     /** Any thread. */
-    public SnapshotDemand demand() {
-        return demand;
-    }
-
-    /** Any thread. */
-    public CatchUp catchUp() {
+    CatchUp catchUp() {
         return catchUp;
     }
 
     /** Any thread. */
-    public Redundancy redundancy() {
+    Redundancy redundancy() {
         return redundancy;
     }
 

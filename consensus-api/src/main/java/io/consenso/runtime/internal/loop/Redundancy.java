@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * so none passes while the group sleeps. Only full runs of the loop do this work. Loop lane only, unless a method says
  * otherwise.
  */
-public final class Redundancy {
+final class Redundancy {
     /** The sender knows no leader, lacks committed entries after a start or a snapshot, or its disk hangs. */
     static final int UNFIT = 4;
 
@@ -51,12 +51,12 @@ public final class Redundancy {
     }
 
     /** Returns the count from the last time at which this replica led. Any thread. */
-    public int tolerated() {
+    int tolerated() {
         return tolerated;
     }
 
     /** Returns whether the peer is known to have an older build, or to be held at its version. Any thread. */
-    public boolean isOld(PeerId peer) {
+    boolean isOld(PeerId peer) {
         Report report = reports.get(peer);
         return report != null && report.isOld();
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.Divergence;
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
@@ -39,11 +41,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
  * Runs the engine. Each run on the loop lane takes the inputs that have arrived, passes them and the waiting requests to
  * the engine, polls it once, and processes the result: messages, log writes, committed entries and granted reads.
+ * Any thread may call the public methods.
  *
  * @param <M> the engine's message type
  */
@@ -65,6 +69,7 @@ public final class ReplicaLoop<M> {
     private final Ordering ordering;
     private final Forwarder forwarder;
     private final GroupEntries groupEntries;
+    private final SnapshotDemand demand;
     private final Operations operations;
     private final Pacing pacing;
     private final LogMemory memory;
@@ -113,7 +118,7 @@ public final class ReplicaLoop<M> {
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         ordering = new Ordering(context, setup, lane, requests, apply, memory);
-        SnapshotDemand demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
+        demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
         GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
         pacing = new Pacing(context, setup, frames);
@@ -358,7 +363,7 @@ public final class ReplicaLoop<M> {
 
     /**
      * Adds valid commands of a remote client to the next entry, if this replica leads. Runs {@code release} when they
-     * do not wait any more. Any thread.
+     * do not wait any more.
      */
     public void order(CommandBlock block, Runnable release) {
         inbox.add(Reason.ROUTINE, new Inbox.Input() {
@@ -380,38 +385,94 @@ public final class ReplicaLoop<M> {
         lane.wake(Reason.ROUTINE, Place.AFTER_PASS);
     }
 
-    /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. Any thread. */
+    /** Returns the state of the protocol. A stopped replica is not a leader and reports no leader. */
     public Progress progress() {
         return end.progress();
     }
 
-    /** Any thread. */
     public Optional<Throwable> fault() {
         return end.fault();
     }
 
-    /** Returns why commands are refused for lack of space, if they are. Any thread. */
+    /** Returns why commands are refused for lack of space, if they are. */
     public Optional<String> spaceRefusal() {
         return operations.space().refusal();
     }
 
+    /** Returns whether a replica at this index has caught up; see {@link CatchUp}. */
+    public boolean hasCaughtUp(long index) {
+        return operations.catchUp().isReachedBy(index);
+    }
+
+    /** Returns how many more voters could fail when this replica last led. */
+    public int toleratedFailures() {
+        return operations.redundancy().tolerated();
+    }
+
+    /** Returns whether the peer is known to have an older build, or to be held at its version. */
+    public boolean isOld(PeerId peer) {
+        return operations.redundancy().isOld(peer);
+    }
+
+    /** Hands leadership over. Throws if this replica has stopped. */
+    public void transferLeadership(PeerId to, CompletableFuture<Void> future, long deadlineNanos) {
+        operations.transferLeadership(to, future, deadlineNanos);
+    }
+
+    /** Hands over before this replica stops. The future completes when another one leads, or when none can. */
+    public CompletableFuture<Void> resign() {
+        return operations.resign();
+    }
+
+    /** Changes the members of the group; see {@code MembershipRequests.Request}. */
+    public CompletableFuture<Membership> changeMembership(
+            Membership requested, Optional<PeerId> returning, boolean isForced) {
+        return operations.changeMembership(requested, returning, isForced);
+    }
+
+    /** Records that the storage needs a snapshot in place of the log. */
+    public void snapshotNeeded() {
+        demand.storageAsks();
+    }
+
+    /** Returns whether the next snapshot must not wait for peers that fetch the last one. */
+    public boolean isSnapshotUrgent() {
+        return demand.isUrgent();
+    }
+
+    /** Logs a check of the state, if this replica leads. */
+    public void check() {
+        groupEntries.wantCheck();
+        lane.wake(Reason.DUTY, Place.HERE);
+    }
+
+    /** Compares the digest of the whole state with those of the others. */
+    public void checked(long index, int digest, boolean isCanonical) {
+        digests.checked(index, digest, isCanonical);
+    }
+
+    /** Returns the replicas that are known to differ. */
+    public List<Divergence> divergences() {
+        return digests.known();
+    }
+
+    /** Stops the replica permanently because of a fault. All waiting requests fail. */
+    public void halt(Throwable cause) {
+        end.halt(cause);
+    }
+
+    /** Stops the replica without a fault, and ends the lane. */
+    public void close() {
+        end.close();
+    }
+
+    /** Returns what tells the standing of the replica, and takes reports about its snapshots and its log. */
     public CurrentEngine<M> engine() {
         return current;
     }
 
-    public Operations operations() {
-        return operations;
-    }
-
+    /** Returns what receives the frames of the members, and counts dropped frames. */
     public FrameRouter<M> router() {
         return router;
-    }
-
-    public DigestComparison digests() {
-        return digests;
-    }
-
-    public LoopEnd end() {
-        return end;
     }
 }

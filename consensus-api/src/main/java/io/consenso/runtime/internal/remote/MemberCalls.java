@@ -144,15 +144,14 @@ public final class MemberCalls implements Transport.Receiver {
 
     /** An older leader cannot be asked, but any replica confirms a hand-over to the leader that it knows. */
     private boolean isAlreadyDone(Call call, PeerId leader) {
-        return loop.operations().redundancy().isOld(leader)
-                && call.frame.getRequest().getTransferTo().equals(leader.value());
+        return loop.isOld(leader) && call.frame.getRequest().getTransferTo().equals(leader.value());
     }
 
     private Optional<ConsensusException> refusal(Call call, Optional<PeerId> target) {
         Optional<PeerId> leader = loop.progress().leader();
         if (target.isEmpty() && loop.fault().isPresent()) {
             return loop.fault().map(context::haltedFault);
-        } else if (target.filter(loop.operations().redundancy()::isOld).isPresent()) {
+        } else if (target.filter(loop::isOld).isPresent()) {
             return Optional.of(new ConsensusException.NotLeader(
                     context.self() + " cannot forward the call, because " + target.get()
                             + " has an older build or libraryVersion; make the call on " + target.get(),

@@ -17,7 +17,7 @@ record CheckCalls(ReplicaContext context, MemberKind kind, ReplicaAssembly parts
         }
         CompletableFuture<Long> logged = parts.apply.features().check().next();
         context.callbacks().failAfter(context.options().requestTimeout(), logged);
-        parts.loop.operations().check();
+        parts.loop.check();
         return logged;
     }
 

@@ -63,7 +63,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
     }
 
     private Optional<String> lag() {
-        return parts.loop.operations().catchUp().isReachedBy(parts.apply.appliedIndex())
+        return parts.loop.hasCaughtUp(parts.apply.appliedIndex())
                 ? Optional.empty()
                 : Optional.of("catches up with the leader");
     }

@@ -164,7 +164,7 @@ final class ReplicaAssembly {
     }
 
     private void connect(ServedReplica served) {
-        context.host().started(loop.end()::halt);
+        context.host().started(loop::halt);
         MemberCalls members = new MemberCalls(context, served, loop);
         members.start();
         calls = Optional.of(members);
@@ -200,9 +200,9 @@ final class ReplicaAssembly {
             return false;
         }
         long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
-        context.host().await(loop.operations().resign(), left);
+        context.host().await(loop.resign(), left);
         context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
-        loop.end().close();
+        loop.close();
         apply.close();
         snapshots.close();
         calls.ifPresent(MemberCalls::close);
@@ -288,7 +288,7 @@ final class ReplicaAssembly {
 
         @Override
         public boolean isSnapshotFetched() {
-            return !loop.operations().demand().isUrgent() && snapshots.server().isFetched();
+            return !loop.isSnapshotUrgent() && snapshots.server().isFetched();
         }
 
         @Override
@@ -303,13 +303,13 @@ final class ReplicaAssembly {
 
         @Override
         public void fault(Throwable cause) {
-            loop.end().halt(cause);
+            loop.halt(cause);
             store.halted();
         }
 
         @Override
         public void digested(long index, int digest, boolean isCanonical) {
-            loop.digests().checked(index, digest, isCanonical);
+            loop.checked(index, digest, isCanonical);
         }
 
         @Override

@@ -124,7 +124,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public List<Divergence> divergences() {
-        return loop.digests().known();
+        return loop.divergences();
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class RunningReplica implements ServedReplica {
     public CompletableFuture<Void> transferLeadership(PeerId to) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         try {
-            loop.operations().transferLeadership(to, future, deadline());
+            loop.transferLeadership(to, future, deadline());
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
         }
@@ -159,12 +159,12 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public CompletableFuture<Membership> changeMembership(Membership requested, boolean isForced) {
-        return loop.operations().changeMembership(requested, Optional.empty(), isForced);
+        return loop.changeMembership(requested, Optional.empty(), isForced);
     }
 
     @Override
     public CompletableFuture<Membership> replaceStorage(PeerId peer) {
-        return new StorageReplacement(loop.operations()::changeMembership, peer).begin(status().membership());
+        return new StorageReplacement(loop::changeMembership, peer).begin(status().membership());
     }
 
     /** Executes an administrative request on the leader. */
@@ -237,9 +237,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public OptionalInt toleratedFailures() {
-        return loop.progress().role() == Role.LEADER
-                ? OptionalInt.of(loop.operations().redundancy().tolerated())
-                : OptionalInt.empty();
+        return loop.progress().role() == Role.LEADER ? OptionalInt.of(loop.toleratedFailures()) : OptionalInt.empty();
     }
 
     public int sessions() {
@@ -274,11 +272,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void resign() {
-        CompletableFuture<Void> unused = loop.operations().resign();
+        CompletableFuture<Void> unused = loop.resign();
     }
 
     public void snapshotNeeded() {
-        loop.operations().demand().storageAsks();
+        loop.snapshotNeeded();
     }
 
     private long deadline() {
