@@ -22,7 +22,7 @@ class ShortPathTest {
             "skips-nothing",
             "none",
             "io/consenso/runtime/ShortPath.java",
-            "leaveUnless(hasLeftNothing); isSteady = hasLeftNothing;",
+            "leaveUnless(areDutiesIdle); isSteady = areDutiesIdle;",
             "leave();");
 
     private final MutantLoader loader = MutantLoader.of(Path.of("..", "consensus-api", "src", "main", "java"));
@@ -42,7 +42,7 @@ class ShortPathTest {
 
     @Test
     void thePatchFitsTheSource() {
-        assertThat(loader.mutatedSource(SKIPS_NOTHING)).doesNotContain("isSteady = hasLeftNothing");
+        assertThat(loader.mutatedSource(SKIPS_NOTHING)).doesNotContain("isSteady = areDutiesIdle");
     }
 
     @Tag("long")

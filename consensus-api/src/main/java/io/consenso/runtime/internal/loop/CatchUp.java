@@ -6,6 +6,7 @@ import io.consenso.PeerId;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.Duty;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,7 @@ import java.util.Optional;
  * snapshot and a repair. The commit index of a follower does not tell, because it covers only received entries. So the
  * replica requests one linearizable read. Loop lane only, except {@link #isReachedBy}.
  */
-final class CatchUp {
+final class CatchUp implements Duty {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final CurrentEngine<?> current;
@@ -40,8 +41,18 @@ final class CatchUp {
         return !hasState || index >= goal;
     }
 
-    boolean isAsking() {
+    private boolean isAsking() {
         return asked.isPresent();
+    }
+
+    @Override
+    public State state(Progress progress) {
+        return isAsking() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return isAsking() ? Math.max(nowNanos, backoff.dueAtNanos()) : NEVER;
     }
 
     /** Requests the read if that is due. Call it before a poll. */
@@ -71,10 +82,5 @@ final class CatchUp {
             asked = leader;
             backoff.reset();
         }
-    }
-
-    /** Returns when {@link #ask} must be called again. */
-    long wakeAt(long nowNanos) {
-        return isAsking() ? Math.max(nowNanos, backoff.dueAtNanos()) : Long.MAX_VALUE;
     }
 }

@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.IdleEngine;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <M> the engine's message type
  */
-public final class CurrentEngine<M> {
+public final class CurrentEngine<M> implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(CurrentEngine.class);
 
     private final LoopLane lane;
@@ -263,6 +264,16 @@ public final class CurrentEngine<M> {
 
     public void fetchFailed(Progress.Fetch fetch) {
         lane.submit(Reason.DUTY, () -> engine.fetchFailed(fetch));
+    }
+
+    /** The engine sets its own timer. */
+    @Override
+    public State state(Progress polled) {
+        boolean isInTransition = isRepairing()
+                || polled.successor().isPresent()
+                || polled.fetch().isPresent()
+                || polled.membership().change().isPresent();
+        return isInTransition ? State.BUSY : State.IDLE;
     }
 
     boolean isRepairing() {

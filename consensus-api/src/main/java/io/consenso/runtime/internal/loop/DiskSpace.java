@@ -8,6 +8,7 @@ import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.spi.Entry;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * A leader without space hands over. If too few voters have space, all replicas refuse commands, and queries continue.
  * Loop lane only, except {@link #refusal}.
  */
-final class DiskSpace {
+final class DiskSpace implements Duty {
     /** The sender has too little space. */
     private static final int LOW = 1;
 
@@ -53,6 +54,19 @@ final class DiskSpace {
         self = context.self();
         disk = context.node().log().space();
         this.protocol = protocol;
+    }
+
+    @Override
+    public State state(Progress progress) {
+        if (refusal.isPresent()) {
+            return State.BUSY;
+        }
+        return isEnoughEverywhere() ? State.IDLE : State.WATCHING;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Duty.pollWhile(refusal.isPresent(), nowNanos);
     }
 
     /** Returns the flags for the next frames. */

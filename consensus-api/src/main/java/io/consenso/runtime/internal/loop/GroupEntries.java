@@ -4,13 +4,16 @@ package io.consenso.runtime.internal.loop;
 
 import io.consenso.GroupIdentity;
 import io.consenso.Membership;
+import io.consenso.Role;
 import io.consenso.Version;
 import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.member.IdentityProposal;
 import io.consenso.runtime.internal.member.VersionAgreement;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.repair.SnapshotSupplier;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -20,7 +23,7 @@ import java.util.Optional;
  * Proposes the entries without commands that a leader owes its group: a higher version, the identity, the time for due
  * timers, checks of the state, and empty ones for a peer that repairs its log. Loop lane only.
  */
-final class GroupEntries {
+final class GroupEntries implements Duty {
     private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final LogTail tail;
@@ -109,14 +112,15 @@ final class GroupEntries {
         isConsulted = false;
     }
 
-    /** Returns whether the commands of this run had to wait. */
-    boolean delaysCommands() {
-        return delaysCommands;
+    /** A leader is idle after a run that has proposed all entries that are due. */
+    @Override
+    public State state(Progress progress) {
+        return progress.role() != Role.LEADER || (isConsulted && knowsVersion()) ? State.IDLE : State.WATCHING;
     }
 
-    /** Returns whether this run has proposed all entries that are due. */
-    boolean isSettled() {
-        return isConsulted && knowsVersion();
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Duty.pollWhile(delaysCommands, nowNanos);
     }
 
     void leaderChanged() {

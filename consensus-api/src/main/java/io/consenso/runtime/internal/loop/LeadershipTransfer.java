@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * Hands leadership over: when the application requests it, when a preferred leader is available, and before this
  * replica stops. Loop lane only, except {@link #request} and {@link #resign}.
  */
-final class LeadershipTransfer {
+final class LeadershipTransfer implements Duty {
     /** How often a leader tries to hand over to a preferred one. A failed attempt can delay commands. */
     private static final long PREFERENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -129,13 +130,18 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Returns when {@link #start} must be called again for a preferred leader. */
-    long wakeAt() {
-        return untried.isEmpty() ? Long.MAX_VALUE : preferenceAt;
+    @Override
+    public State state(Progress progress) {
+        if (!isIdle()) {
+            return State.BUSY;
+        }
+        return progress.role() == Role.LEADER && preferredCount() > 0 ? State.WATCHING : State.IDLE;
     }
 
-    boolean prefersAnother() {
-        return preferredCount() > 0;
+    /** A preferred leader that was heard gets its turn even if the group sleeps by then. */
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Math.min(untried.isEmpty() ? NEVER : preferenceAt, Duty.pollWhile(!isIdle(), nowNanos));
     }
 
     private int preferredCount() {

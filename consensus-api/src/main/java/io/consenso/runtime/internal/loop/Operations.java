@@ -14,8 +14,6 @@ import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.FrameSender;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
-import io.consenso.runtime.internal.log.LogTail;
-import io.consenso.runtime.internal.log.MemberKind;
 import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
@@ -26,6 +24,7 @@ import io.consenso.runtime.internal.member.Invitations;
 import io.consenso.runtime.internal.member.MembershipRequests;
 import io.consenso.runtime.internal.member.ReplacementWishes;
 import io.consenso.runtime.internal.member.StorageNaming;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
@@ -35,19 +34,17 @@ import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
 import io.consenso.spi.MalformedFrameException;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
  * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks, a leader
- * that cannot commit, catching up, and snapshots that others wait for. Loop lane only, unless a method says otherwise.
+ * that cannot commit, catching up, and snapshots that others wait for. Lists the {@link Duties}, and calls these parts
+ * in the order that they need. Loop lane only, unless a method says otherwise.
  */
 final class Operations {
-    /** How often the loop runs during a transfer of leadership, a change of the members, or a lack of space. */
-    private static final long CHECK_NANOS = Duration.ofMillis(20).toNanos();
-
     private final ReplicaContext context;
     private final LoopLane lane;
     private final StoredState stored;
@@ -62,14 +59,13 @@ final class Operations {
     private final StorageNaming naming;
     private final ReplacementWishes wishes;
     private final DiskSpace space;
-    private final MemberKind kind;
-    private final LogTail tail;
     private final LocalRequests requests;
     private final LeadershipTransfer transfer;
     private final CatchUp catchUp;
     private final Redundancy redundancy;
     private final SuccessorSearch search;
     private final CommitWatch commits;
+    private final Duties duties;
 
     Operations(
             ReplicaContext context,
@@ -103,16 +99,16 @@ final class Operations {
         naming = new StorageNaming(stored.peers(), formation, groupEntries.versions(), apply::version);
         wishes = new ReplacementWishes(context, stored, formation.introductions(), this::changeMembership);
         space = new DiskSpace(context, protocol);
-        kind = setup.kind();
-        tail = log.tail();
         this.requests = requests;
         transfer = new LeadershipTransfer(context, space);
-        catchUp = new CatchUp(current, kind);
+        catchUp = new CatchUp(current, setup.kind());
         redundancy = new Redundancy(context, setup, pacing, shortPath, space);
         LongSupplier refusals = () -> memory.refusals() + lane.inbox().refusals();
         search =
                 new SuccessorSearch(context.self(), protocol, log, frames, fetches, refusals, current, space, transfer);
         commits = new CommitWatch(context.name(), log.tail(), setup.timeoutNanos(), pacing, search);
+        List<Duty> all = List.of(current, transfer, changes, naming, invitations, groupEntries, space, demand, catchUp);
+        duties = new Duties(setup.kind(), log.tail(), requests, apply.features(), all);
     }
 
     /** Hands leadership over. Throws if this replica has stopped. Any thread. */
@@ -158,6 +154,10 @@ final class Operations {
         return redundancy;
     }
 
+    Duties duties() {
+        return duties;
+    }
+
     DiskSpace space() {
         return space;
     }
@@ -172,41 +172,6 @@ final class Operations {
 
     boolean isChangingMembers() {
         return !changes.isIdle();
-    }
-
-    private boolean isIdle() {
-        return transfer.isIdle()
-                && changes.isIdle()
-                && naming.isIdle()
-                && space.refusal().isEmpty();
-    }
-
-    /** Returns whether this replica has no work and its whole log is committed. */
-    boolean isReplicaIdle(boolean isSteady) {
-        Progress progress = current.progress();
-        return kind.isSettled(progress.commitIndex(), tail.lastIndex())
-                && requests.isIdle()
-                && (isSteady || (isIdle() && !isInTransition(progress)))
-                // A follower must find out if the leader, which would fire the timer, is gone.
-                && !apply.features().isTimerDue();
-    }
-
-    private boolean isInTransition(Progress progress) {
-        return current.isRepairing()
-                || catchUp.isAsking()
-                || progress.successor().isPresent()
-                || progress.fetch().isPresent()
-                || progress.membership().change().isPresent();
-    }
-
-    /** Returns whether only new inputs can give this class work; see {@link ShortPath}. */
-    boolean hasLeftNothing(Progress progress) {
-        return isIdle()
-                && !isInTransition(progress)
-                && space.isEnoughEverywhere()
-                && !demand.isUrgent()
-                && !invitations.awaitsReplies()
-                && (progress.role() != Role.LEADER || (groupEntries.isSettled() && !transfer.prefersAnother()));
     }
 
     /** Records an accepted frame. */
@@ -291,12 +256,10 @@ final class Operations {
         fetches.want(space.allowsFetch() ? progress.fetch() : Optional.empty());
     }
 
-    /** Does what is due at the end of a run. Returns when the loop must run again. */
-    long settle(long nowNanos) {
+    /** Does what is due at the end of a full run, before the duties are asked. */
+    void settle(long nowNanos) {
         redundancy.settle(current.progress(), nowNanos);
-        long checkAt = Math.min(invitations.introduce(nowNanos), catchUp.wakeAt(nowNanos));
-        boolean isSteady = isIdle() && !groupEntries.delaysCommands();
-        return Math.min(Math.min(checkAt, transfer.wakeAt()), isSteady ? Long.MAX_VALUE : nowNanos + CHECK_NANOS);
+        invitations.introduce(nowNanos);
     }
 
     /** Fails all requests and refuses new ones. */

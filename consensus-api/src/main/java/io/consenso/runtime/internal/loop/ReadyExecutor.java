@@ -80,7 +80,9 @@ final class ReadyExecutor<M> {
         Progress before = current.progress();
         Ready<M> ready = shortPath.isSteady() ? polled : followMembers(before, polled);
         Log.Batch change = log.append(ready);
-        if (pacing.isAsleep() && before.role() == Role.LEADER && !operations.isReplicaIdle(false)) {
+        if (pacing.isAsleep()
+                && before.role() == Role.LEADER
+                && !operations.duties().allowSleep(before, false)) {
             pacing.wakeLeader(nowNanos);
         }
         pacing.chooseSpeed(

@@ -71,6 +71,7 @@ public final class ReplicaLoop<M> {
     private final GroupEntries groupEntries;
     private final SnapshotDemand demand;
     private final Operations operations;
+    private final Duties duties;
     private final Pacing pacing;
     private final LogMemory memory;
     private final ReadAhead readAhead;
@@ -143,6 +144,7 @@ public final class ReplicaLoop<M> {
                 current,
                 groupEntries,
                 shortPath);
+        duties = operations.duties();
         end = new LoopEnd(
                 context,
                 lane,
@@ -344,7 +346,7 @@ public final class ReplicaLoop<M> {
 
     /** Sleeps if the group is idle, returns unused memory, and sets the timer. */
     private void settle(Progress progress, boolean isFull, long now) {
-        long wakeAt = pacing.settle(progress, operations.isReplicaIdle(!isFull), isMember, now);
+        long wakeAt = pacing.settle(progress, duties.allowSleep(progress, !isFull), isMember, now);
         if (pacing.isAsleep()) {
             tail.release();
         } else {
@@ -354,11 +356,12 @@ public final class ReplicaLoop<M> {
         operations.watchCommits(progress, !isFull, now);
         wakeAt = Math.min(wakeAt, lag.follow(progress, tail.lastIndex(), now));
         if (isFull) {
-            wakeAt = Math.min(wakeAt, operations.settle(now));
-            shortPath.end(operations.hasLeftNothing(progress), now);
+            operations.settle(now);
+            shortPath.end(duties.allowShortPath(progress), now);
         }
         shortPath.leaveUnless(!pacing.isAsleep());
-        lane.setTimer(Math.min(wakeAt, Math.min(executor.wakeAt(), requests.wakeAt(now, pacing.slowdown()))), now);
+        wakeAt = Math.min(wakeAt, executor.wakeAt());
+        lane.setTimer(Math.min(wakeAt, duties.wakeAt(!isFull, pacing.slowdown(), now)), now);
     }
 
     /**

@@ -71,7 +71,7 @@ final class RuntimeFrames {
                         logEnd(content),
                         progress,
                         log.tail().lastIndex(),
-                        operations.isReplicaIdle(false),
+                        operations.duties().allowSleep(progress, false),
                         nowNanos);
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
             case DIGESTS -> {

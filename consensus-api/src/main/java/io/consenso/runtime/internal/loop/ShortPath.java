@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a run of the loop skip the work whose inputs have not changed. Loop lane only.
  *
- * <p>A replica is <em>steady</em> if its last full run has left nothing to do but commands, queries and the timeouts of the
- * engine. A run then skips {@link Operations}, {@link GroupEntries} and the checks of the members. A frame of the engine
+ * <p>A replica is <em>steady</em> if all {@link Duties} were idle at the end of its last full run. A run
+ * then skips {@link Operations}, {@link GroupEntries} and the checks of the members. A frame of the engine
  * whose envelope differs from the last one of its sender only in the write counts also skips the checks of the envelope,
  * because they would have the same results. Every other frame, input or wake-up, and every change of the role, the
  * leader or the members, causes a full run.
@@ -82,9 +82,9 @@ final class ShortPath {
     }
 
     /** Call it at the end of a full run. */
-    void end(boolean hasLeftNothing, long nowNanos) {
-        leaveUnless(hasLeftNothing);
-        isSteady = hasLeftNothing;
+    void end(boolean areDutiesIdle, long nowNanos) {
+        leaveUnless(areDutiesIdle);
+        isSteady = areDutiesIdle;
         steadyUntilNanos = nowNanos + STEADY_NANOS_MAX;
     }
 

@@ -4,8 +4,10 @@ package io.consenso.runtime.internal.member;
 
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Backoff;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.proto.Place;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Decides when this replica introduces itself, and repeats that until the peers have answered: the other founders, the
  * processes that will become members, and the members from which it needs something. Loop lane only.
  */
-public final class Invitations {
+public final class Invitations implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(Invitations.class);
 
     private final ReplicaContext context;
@@ -45,6 +47,7 @@ public final class Invitations {
     private final Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
     private String warned = "";
     private volatile boolean isComplete;
+    private long introduceAtNanos = NEVER;
 
     /** @param number tells the answer from a late one of the former storage of the process */
     private record Invitation(long number, Optional<Place> place, OptionalLong answer) {}
@@ -125,6 +128,16 @@ public final class Invitations {
         return !isComplete;
     }
 
+    @Override
+    public State state(Progress progress) {
+        return awaitsReplies() ? State.WATCHING : State.IDLE;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return introduceAtNanos;
+    }
+
     /** Repeats the introduction if the peer's reply is missing, because frames are lost while there is no connection. */
     public void onConnect(PeerId peer) {
         if (missing().contains(peer)) {
@@ -138,10 +151,13 @@ public final class Invitations {
         strangers.clear();
     }
 
-    /**
-     * Sends an introduction to each peer whose reply is missing, if it is time. Returns when to call this method again.
-     */
-    public long introduce(long nowNanos) {
+    /** Sends an introduction to each peer whose reply is missing, if it is time. */
+    public void introduce(long nowNanos) {
+        introduceAtNanos = sendDue(nowNanos);
+    }
+
+    /** Returns when the next introductions are due. */
+    private long sendDue(long nowNanos) {
         addresses.start();
         if (isComplete) {
             return Long.MAX_VALUE;

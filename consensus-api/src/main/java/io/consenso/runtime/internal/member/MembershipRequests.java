@@ -16,6 +16,7 @@ import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.FoundingRecord;
 import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.AddressBook;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ import java.util.function.Supplier;
  * <p>Before a process becomes a member, the leader asks it for its storage id. The log entry that adds the process
  * contains the id, so no member ever counts an answer from another storage.
  */
-public final class MembershipRequests {
+public final class MembershipRequests implements Duty {
     /** New members must fetch the state first, which can take long. */
     private static final long COMPLETION_NANOS_MAX = Duration.ofMinutes(10).toNanos();
 
@@ -141,6 +142,16 @@ public final class MembershipRequests {
 
     public synchronized boolean isIdle() {
         return requests.isEmpty();
+    }
+
+    @Override
+    public State state(Progress progress) {
+        return isIdle() ? State.IDLE : State.BUSY;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Duty.pollWhile(!isIdle(), nowNanos);
     }
 
     /** Returns whether the engine was asked for a change that has not ended. */

@@ -11,6 +11,7 @@ import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.log.PeerStorages;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.wire.Envelope;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * <p>One entry is sufficient. It only adds votes, and a quorum keeps its size, so old and new quorums overlap. No entry
  * changes an id.
  */
-public final class StorageNaming {
+public final class StorageNaming implements Duty {
     private final PeerStorages peers;
     private final Invitations invitations;
     private final Adoption adoption;
@@ -64,8 +65,14 @@ public final class StorageNaming {
         return peers.isMember(name) && peers.counted(name) == NONE;
     }
 
-    public boolean isIdle() {
-        return isIdle;
+    @Override
+    public State state(Progress progress) {
+        return isIdle ? State.IDLE : State.BUSY;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Duty.pollWhile(!isIdle, nowNanos);
     }
 
     /**

@@ -4,7 +4,9 @@ package io.consenso.runtime.internal.repair;
 
 import io.consenso.SnapshotMeta;
 import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.spi.Host;
 import io.consenso.spi.LogView;
 import io.consenso.spi.SnapshotStore;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * Takes the snapshots that are needed before they are due, one at a time. If the storage needs one, the whole log up to
  * it is removed, even if a peer would still need it. Loop lane only, unless a method says otherwise.
  */
-public final class SnapshotDemand {
+public final class SnapshotDemand implements Duty {
     private static final long FAILURE_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Host host;
@@ -53,6 +55,12 @@ public final class SnapshotDemand {
     /** Returns whether the next snapshot must not wait for peers that fetch the last one. Any thread. */
     public boolean isUrgent() {
         return replacedTo != 0;
+    }
+
+    /** The end of the snapshot wakes the loop. */
+    @Override
+    public State state(Progress progress) {
+        return isUrgent() ? State.WATCHING : State.IDLE;
     }
 
     /** Takes the snapshot that the storage needs, or lets the engine compact the log if it is there. */

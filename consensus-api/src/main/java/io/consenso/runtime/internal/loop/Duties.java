@@ -1,0 +1,69 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.apply.StateFeatures;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.log.MemberKind;
+import io.consenso.runtime.internal.node.Duty;
+import io.consenso.runtime.internal.request.LocalRequests;
+import java.util.List;
+
+/**
+ * Derives sleep, the timer and the {@link ShortPath} from the list of duties. A steady replica knows that all of them are
+ * idle, so it asks only for its routine: the log, the requests and the timers of the state machine. Loop lane only.
+ */
+final class Duties {
+    private final MemberKind kind;
+    private final LogTail tail;
+    private final LocalRequests requests;
+    private final StateFeatures features;
+    private final Duty[] all;
+
+    Duties(MemberKind kind, LogTail tail, LocalRequests requests, StateFeatures features, List<Duty> all) {
+        this.kind = kind;
+        this.tail = tail;
+        this.requests = requests;
+        this.features = features;
+        this.all = all.toArray(Duty[]::new);
+    }
+
+    /** Returns whether this replica has no work and its whole log is committed. */
+    boolean allowSleep(Progress progress, boolean isSteady) {
+        return kind.isSettled(progress.commitIndex(), tail.lastIndex())
+                && requests.isIdle()
+                && (isSteady || !isAnyAtLeast(Duty.State.BUSY, progress))
+                // A follower must find out if the leader, which would fire the timer, is gone.
+                && !features.isTimerDue();
+    }
+
+    /** Returns whether only new inputs can give a duty work. Call it at the end of a full run. */
+    boolean allowShortPath(Progress progress) {
+        return !isAnyAtLeast(Duty.State.WATCHING, progress);
+    }
+
+    private boolean isAnyAtLeast(Duty.State state, Progress progress) {
+        for (Duty duty : all) {
+            if (duty.state(progress).compareTo(state) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns when the loop must run again, or {@link Duty#NEVER}.
+     *
+     * @param slowdown how often the speed of the replica's timers is halved
+     */
+    long wakeAt(boolean isSteady, int slowdown, long nowNanos) {
+        long wakeAt = requests.wakeAt(nowNanos, slowdown);
+        if (!isSteady) {
+            for (Duty duty : all) {
+                wakeAt = Math.min(wakeAt, duty.wakeAt(nowNanos));
+            }
+        }
+        return wakeAt;
+    }
+}
