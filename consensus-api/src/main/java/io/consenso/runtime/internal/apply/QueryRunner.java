@@ -12,12 +12,9 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +37,7 @@ final class QueryRunner {
     private final Consumer<Throwable> fault;
     private final PriorityQueue<Granted> granted = new PriorityQueue<>();
 
-    private record Granted(long atIndex, Queue<Reads.Read> queries) implements Comparable<Granted> {
+    private record Granted(long atIndex, List<Reads.Read> queries) implements Comparable<Granted> {
         @Override
         public int compareTo(Granted other) {
             return Long.compare(atIndex, other.atIndex);
@@ -69,17 +66,16 @@ final class QueryRunner {
     }
 
     void add(long atIndex, List<Reads.Read> queries) {
-        granted.add(new Granted(atIndex, new ArrayDeque<>(queries)));
+        granted.add(new Granted(atIndex, queries));
     }
 
     /** Answers the queries that wait for this index or a lower one. */
     void serveUpTo(long appliedIndex) {
         while (!granted.isEmpty() && granted.peek().atIndex() <= appliedIndex) {
-            Queue<Reads.Read> queries = granted.remove().queries();
+            List<Reads.Read> queries = granted.remove().queries();
             requests.batch(() -> {
-                // A future keeps its answer in memory, so each leaves the queue before the next is answered.
-                for (Reads.Read read = queries.poll(); read != null; read = queries.poll()) {
-                    answer(read, appliedIndex);
+                for (int i = 0; i < queries.size(); i++) {
+                    answer(queries.get(i), appliedIndex);
                 }
             });
         }
@@ -103,10 +99,10 @@ final class QueryRunner {
         try {
             reply = read.runOn(machine);
         } catch (Throwable t) {
-            fail(read.future(), t);
+            fail(read, t);
             return;
         }
-        Surroundings.isolate(() -> read.future().complete(reply));
+        Surroundings.isolate(() -> read.complete(reply));
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -114,17 +110,18 @@ final class QueryRunner {
             lanes.submit(new ViewQuery(read, lanes.acquireView(appliedIndex)));
         } catch (Throwable t) {
             reads.leave(read);
-            fail(read.future(), t);
+            fail(read, t);
         }
     }
 
-    private void fail(CompletableFuture<Bytes> future, Throwable thrown) {
+    private void fail(Reads.Read read, Throwable thrown) {
         if (isOnDisk && thrown instanceof IOError) {
             fault.accept(thrown);
             callbacks.fail(
-                    future, new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
+                    read.future(),
+                    new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
         } else {
-            Surroundings.isolate(() -> future.completeExceptionally(thrown));
+            Surroundings.isolate(() -> read.fail(thrown));
         }
     }
 
@@ -140,13 +137,12 @@ final class QueryRunner {
 
         @Override
         public void run() {
-            CompletableFuture<Bytes> future = read.future();
             reads.leave(read);
             Bytes reply;
             try {
                 // The view is released first, because a callback may close the replica.
                 try {
-                    reply = future.isDone() ? Bytes.EMPTY : view.call(read::runOn);
+                    reply = read.future().isDone() ? Bytes.EMPTY : view.call(read::runOn);
                 } catch (Exception e) {
                     if (isOnDisk && !read.hasFunction()) {
                         DiskErrors.escalate(e);
@@ -156,10 +152,10 @@ final class QueryRunner {
                     view.release();
                 }
             } catch (Throwable t) {
-                fail(future, t);
+                fail(read, t);
                 return;
             }
-            Surroundings.isolate(() -> future.complete(reply));
+            Surroundings.isolate(() -> read.complete(reply));
         }
 
         @Override

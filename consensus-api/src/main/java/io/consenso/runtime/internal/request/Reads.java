@@ -57,7 +57,6 @@ public final class Reads {
     private final MemoryBudget.Account overdue;
 
     private final long overdueBytesMax;
-    private @Nullable Read lastLeft;
     private volatile boolean isWatched;
     private List<Read> arrived = new ArrayList<>();
     private final LocalRequests.Announcement announcement = new LocalRequests.Announcement();
@@ -85,8 +84,8 @@ public final class Reads {
         private final @Nullable Runnable remoteCheck;
         private final long deadlineNanos;
 
-        /** Replaced by {@link #DONE} after it is done. */
-        private volatile CompletableFuture<Bytes> future;
+        /** Replaced by {@link #DONE} after it is done. Not volatile: a thread may see either, and fences are dear. */
+        private CompletableFuture<Bytes> future;
 
         /** Guarded by the {@link Reads}. */
         private boolean hasLeft;
@@ -112,6 +111,18 @@ public final class Reads {
 
         public CompletableFuture<Bytes> future() {
             return future;
+        }
+
+        /** Completes the future, and forgets it: a query stays in memory until the next sweep, but its answer must not. */
+        public void complete(Bytes reply) {
+            future.complete(reply);
+            future = DONE;
+        }
+
+        /** Does the same as {@link #complete} with a failure. */
+        public void fail(Throwable thrown) {
+            future.completeExceptionally(thrown);
+            future = DONE;
         }
 
         /** Returns the answer of the state machine. Apply lane. */
@@ -253,8 +264,6 @@ public final class Reads {
     /** Frees the place of a query that is answered or dropped. Calling it again has no effect. */
     public synchronized void leave(Read read) {
         if (!read.hasLeft) {
-            forgetLastAnswer();
-            lastLeft = read;
             read.hasLeft = true;
             count--;
             if (!read.isRemote()) {
@@ -264,14 +273,6 @@ public final class Reads {
                 overdue.release(read.cost());
             }
         }
-    }
-
-    /** A query stays in {@code unanswered} until the next sweep. Its future would keep the answer in memory. */
-    private void forgetLastAnswer() {
-        if (lastLeft != null && lastLeft.future.isDone()) {
-            lastLeft.future = DONE;
-        }
-        lastLeft = null;
     }
 
     synchronized int count() {
@@ -285,7 +286,6 @@ public final class Reads {
                 // A sweep may remove a query from the unanswered ones before a run has taken it.
                 if (unanswered.isEmpty() && arrived.isEmpty() && waiting.isEmpty() && asked.isEmpty()) {
                     isWatched = false;
-                    forgetLastAnswer();
                 }
             }
         }
@@ -389,15 +389,9 @@ public final class Reads {
         asked.forEach(batch -> expire(batch.reads(), nowNanos, leader));
         asked.removeIf(batch -> batch.reads().isEmpty());
         List<Read> late;
-        boolean hasCancelled = false;
+        boolean hasCancelled;
         synchronized (this) {
-            if (lastLeft != null && lastLeft.future.isDone()) {
-                forgetLastAnswer();
-            }
-            for (Read read : unanswered) {
-                hasCancelled |= !read.hasLeft && read.future.isDone();
-            }
-            unanswered.removeIf(read -> read.future.isDone() && (read.hasLeft || read.isLate(nowNanos)));
+            hasCancelled = dropDone(nowNanos);
             late = late(unanswered, nowNanos);
             late.forEach(this::keepCounting);
         }
@@ -406,6 +400,22 @@ public final class Reads {
         }
         fail(late, new ConsensusException.Overloaded("the state machine did not reach the query before its deadline"));
         return true;
+    }
+
+    /** Stops watching the queries that need no deadline any more. Returns whether a cancelled one still has its place. */
+    private boolean dropDone(long nowNanos) {
+        boolean hasCancelled = false;
+        int kept = 0;
+        for (int i = 0; i < unanswered.size(); i++) {
+            Read read = unanswered.get(i);
+            boolean isDone = read.future.isDone();
+            hasCancelled |= isDone && !read.hasLeft;
+            if (!isDone || (!read.hasLeft && !read.isLate(nowNanos))) {
+                unanswered.set(kept++, read);
+            }
+        }
+        unanswered.subList(kept, unanswered.size()).clear();
+        return hasCancelled;
     }
 
     /** {@link ClientServer} stops counting a query when it has failed. */
