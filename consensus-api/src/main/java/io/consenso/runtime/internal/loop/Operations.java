@@ -85,6 +85,7 @@ final class Operations {
             ShortPath shortPath) {
         this.context = context;
         this.lane = lane;
+        this.requests = requests;
         this.apply = apply;
         this.fetches = fetches;
         stored = log.stored();
@@ -99,7 +100,6 @@ final class Operations {
         naming = new StorageNaming(stored.peers(), formation, groupEntries.versions(), apply::version);
         wishes = new ReplacementWishes(context, stored, formation.introductions(), this::changeMembership);
         space = new DiskSpace(context, protocol);
-        this.requests = requests;
         transfer = new LeadershipTransfer(context, space);
         catchUp = new CatchUp(current, setup.kind());
         redundancy = new Redundancy(context, setup, pacing, shortPath, space);

@@ -145,20 +145,7 @@ public final class ReplicaLoop<M> {
                 groupEntries,
                 shortPath);
         duties = operations.duties();
-        end = new LoopEnd(
-                context,
-                lane,
-                tail,
-                memory,
-                readAhead,
-                requests,
-                apply,
-                fetches,
-                formation,
-                pacing,
-                current,
-                ordering,
-                operations);
+        end = newEnd(fetches, formation);
         digests = new DigestComparison(context, lane, sender, apply.features(), current, end::halt);
 
         EngineFactory<M> protocol = setup.engine();
@@ -174,11 +161,40 @@ public final class ReplicaLoop<M> {
                 operations,
                 digests,
                 end::writeFailed);
+        router = newRouter(protocol, log, snapshots, supplier, formation);
+        lane.drive(this::run);
+        current.begin();
+        pacing.start(host.nanoTime());
+    }
+
+    private LoopEnd newEnd(SnapshotTransfer fetches, GroupFormation formation) {
+        return new LoopEnd(
+                context,
+                lane,
+                tail,
+                memory,
+                readAhead,
+                requests,
+                apply,
+                fetches,
+                formation,
+                pacing,
+                current,
+                ordering,
+                operations);
+    }
+
+    private FrameRouter<M> newRouter(
+            EngineFactory<M> protocol,
+            ReplicaLog log,
+            Snapshots snapshots,
+            SnapshotSupplier supplier,
+            GroupFormation formation) {
         SnapshotFrames chunks =
                 new SnapshotFrames(context.options().snapshotChunkBytes(), inbox, snapshots, supplier, current);
         RuntimeFrames others =
                 new RuntimeFrames(log, formation, pacing, ordering, operations, digests, executor, chunks);
-        router = new FrameRouter<>(
+        return new FrameRouter<>(
                 context,
                 protocol,
                 lane,
@@ -192,9 +208,6 @@ public final class ReplicaLoop<M> {
                 digests,
                 others,
                 this::flush);
-        lane.drive(this::run);
-        current.begin();
-        pacing.start(host.nanoTime());
     }
 
     private void run() {
