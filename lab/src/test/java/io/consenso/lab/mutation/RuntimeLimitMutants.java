@@ -89,7 +89,7 @@ final class RuntimeLimitMutants {
                         "closed-without-a-successor",
                         "A leader hands over before it is closed.",
                         "ReplicaAssembly",
-                        "context.host().await(loop.operations().resign(), left);",
+                        "context.host().await(loop.resign(), left);",
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
                 mutant(

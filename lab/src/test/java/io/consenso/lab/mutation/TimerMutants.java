@@ -13,6 +13,13 @@ final class TimerMutants {
     static List<Mutant> all() {
         return List.of(
                 mutant(
+                        "duty-not-listed",
+                        "The loop runs for each duty when it is due, also while the group sleeps.",
+                        "Operations",
+                        "List.of(current, transfer,",
+                        "List.of(current,",
+                        "ReplicaSleepTest#aPreferredLeaderGetsItsTurnWhileTheGroupSleeps"),
+                mutant(
                         "stop-not-told",
                         "A replica that halts or closes tells its peers.",
                         "Pacing",

@@ -61,6 +61,21 @@ class ReplicaSleepTest extends ReplicaTest {
     }
 
     @Test
+    void aPreferredLeaderGetsItsTurnWhileTheGroupSleeps() {
+        PeerId preferred = PeerId.of("n3");
+        options.preferredLeaders(List.of(preferred)).sleepAfter(Duration.ofSeconds(1));
+        start(3);
+        run(IDLE_MILLIS);
+        assertThat(cluster.leader()).contains(preferred);
+        node(preferred).crash();
+        run(IDLE_MILLIS);
+        restart(preferred);
+        run(IDLE_MILLIS);
+        assertThat(cluster.leader()).contains(preferred);
+        assertFallsAsleep();
+    }
+
+    @Test
     void aLocalReadStartsNoElection() {
         PeerId leader = startAsleep(3);
         long epoch = cluster.status(leader).epoch();
