@@ -236,12 +236,11 @@ final class Operations {
     }
 
     /** Follows a poll, before its changes are written and its messages are sent. */
-    void beforeMessages(Progress progress, long nowNanos) {
+    void beforeMessages(Progress progress) {
         stored.peers().setLeader(progress.role() == Role.LEADER);
         stored.raise(apply.version());
         stored.identify(context.identity().groupId());
         catchUp.follow(progress);
-        redundancy.follow(progress, catchUp.isReachedBy(progress.commitIndex()), nowNanos);
     }
 
     /** Completes what a poll has decided. */

@@ -33,6 +33,7 @@ final class ReadyExecutor<M> {
     private final ShortPath shortPath;
     private final DiskSpace space;
     private final Redundancy redundancy;
+    private final CatchUp catchUp;
     private final Function<M, Frame> encoding;
     private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
     private final CommitNotices<M> notices;
@@ -63,6 +64,7 @@ final class ReadyExecutor<M> {
         this.shortPath = shortPath;
         space = operations.space();
         redundancy = operations.redundancy();
+        catchUp = operations.catchUp();
         encoding = protocol.codec()::encode;
         preparingNow = message -> prepare(message, log.durableCount());
         notices = new CommitNotices<>(protocol, frames);
@@ -79,6 +81,7 @@ final class ReadyExecutor<M> {
         polledAtNanos = nowNanos;
         Progress before = current.progress();
         Ready<M> ready = shortPath.isSteady() ? polled : followMembers(before, polled);
+        redundancy.follow(ready.progress(), catchUp.isReachedBy(ready.progress().commitIndex()), nowNanos);
         Log.Batch change = log.append(ready);
         if (pacing.isAsleep()
                 && before.role() == Role.LEADER
@@ -99,7 +102,7 @@ final class ReadyExecutor<M> {
         Ready<M> ready = before.membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
-        operations.beforeMessages(ready.progress(), polledAtNanos);
+        operations.beforeMessages(ready.progress());
         return ready;
     }
 

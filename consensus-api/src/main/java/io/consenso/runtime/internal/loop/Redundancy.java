@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Counts on the leader how many more voters may fail. It needs no frames of its own: each frame of the engine says whether
  * its sender can take part. A voter is silent if none has arrived for a whole round. Rounds run on the clock of the engine,
- * so none passes while the group sleeps. Only full runs of the loop do this work. Loop lane only, unless a method says
+ * so none passes while the group sleeps. Only full runs of the loop count. Loop lane only, unless a method says
  * otherwise.
  */
 final class Redundancy {
@@ -78,7 +78,10 @@ final class Redundancy {
         reports.remove(peer);
     }
 
-    /** Decides whether this replica can take part. Call it before the messages of a poll are sent. */
+    /**
+     * Decides whether this replica can take part. Call it before the messages of each poll are sent, also on the {@link
+     * ShortPath}: no input reports that a disk hangs.
+     */
     void follow(Progress progress, boolean hasCaughtUp, long nowNanos) {
         isFit = hasCaughtUp
                 && progress.leader().isPresent()
