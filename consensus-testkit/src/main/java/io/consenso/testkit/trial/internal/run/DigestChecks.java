@@ -22,6 +22,7 @@ import java.util.random.RandomGenerator;
  * with the right entry, and it must halt.
  */
 final class DigestChecks<S extends ReplicatedState> {
+    private static final int ATTEMPTS_MAX = 3;
     private static final int RUNS_PER_CHECK = 8;
     private static final int LIBRARY_VERSION_MIN = 3;
     private static final int REPLICAS_MIN = 3;
@@ -91,7 +92,7 @@ final class DigestChecks<S extends ReplicatedState> {
         }
     }
 
-    /** A replica that is writing a snapshot may skip a check, and its caller would have to repeat it. */
+    /** A replica that is writing a snapshot skips a check. Any entry, such as that of a timer, can begin the next snapshot. */
     private void finishSnapshots() {
         for (PeerId peer : cluster.peersWithData()) {
             var taken = cluster.checkpoint(peer);
@@ -103,15 +104,25 @@ final class DigestChecks<S extends ReplicatedState> {
     }
 
     private void findsEqualStates() {
-        finishSnapshots();
-        long checked = check();
         Set<String> digests = new TreeSet<>();
-        for (PeerId peer : cluster.peersWithData()) {
-            StateDigest digest = result(peer, checked);
-            digests.add(digest.value()
-                    .orElseGet(() -> peer + ": " + digest.problem().orElse("no result")));
+        boolean isSkipped = true;
+        for (int i = 0; i < ATTEMPTS_MAX && isSkipped; i++) {
+            finishSnapshots();
+            long checked = check();
+            digests.clear();
+            isSkipped = false;
+            for (PeerId peer : cluster.peersWithData()) {
+                StateDigest digest = result(peer, checked);
+                isSkipped |= isSkipped(digest);
+                digests.add(digest.value()
+                        .orElseGet(() -> peer + ": " + digest.problem().orElse("no result")));
+            }
         }
         group.require(digests.size() == 1, "digest: equal states have the digests " + digests);
+    }
+
+    private static boolean isSkipped(StateDigest digest) {
+        return digest.problem().filter(problem -> problem.endsWith("try again")).isPresent();
     }
 
     private StateDigest result(PeerId peer, long checked) {
@@ -131,8 +142,14 @@ final class DigestChecks<S extends ReplicatedState> {
         finishSnapshots();
         divergences.corrupts(victim);
         group.group().machine(victim).corruptState();
-        index = check();
-        nodes.verdict().passUntil(this::isFound, group.timeToCatchUp());
+        for (int i = 1; ; i++) {
+            index = check();
+            nodes.verdict().passUntil(this::isFound, group.timeToCatchUp());
+            if (i == ATTEMPTS_MAX || cluster.isHalted(victim) || !isSkipped(result(victim, index))) {
+                break;
+            }
+            finishSnapshots();
+        }
         requireFound(true);
         nodes.application().count("wrong states found");
     }
