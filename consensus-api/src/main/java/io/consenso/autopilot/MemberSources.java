@@ -18,8 +18,25 @@ final class MemberSources {
     /** No list begins like this, because an id has no colon. */
     private static final Pattern NAMED = Pattern.compile("(?s)([A-Za-z][A-Za-z0-9-]*+):(.*)");
 
-    private static final Map<String, String> ARTIFACTS =
-            Map.of("dns", "consensus-transport-netty", "statefulset", "consensus-kubernetes");
+    private static final Map<String, OwnProvider> OWN = Map.of(
+            "dns",
+            new OwnProvider("consensus-transport-netty", "io.consenso.transport.netty.internal.provider.DnsProvider"),
+            "statefulset",
+            new OwnProvider("consensus-kubernetes", "io.consenso.kubernetes.internal.StatefulSetProvider"));
+
+    /** A provider of the library. It is also found by its name, because a merged jar may have lost its service file. */
+    private record OwnProvider(String artifact, String className) {
+        WantedMembersProvider load(String scheme) {
+            try {
+                return Class.forName(className)
+                        .asSubclass(WantedMembersProvider.class)
+                        .getConstructor()
+                        .newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException("'" + scheme + ":' needs " + artifact + " on the class path", e);
+            }
+        }
+    }
 
     private MemberSources() {}
 
@@ -36,13 +53,14 @@ final class MemberSources {
         if (scheme.equals("file")) {
             return WantedMembers.file(PathText.parse(name));
         }
-        return provider(scheme).orElseThrow(() -> missing(scheme, source)).open(name, port);
+        return provider(scheme).orElseThrow(() -> unknown(source)).open(name, port);
     }
 
     /** The library may be in a shared class loader, and a provider in that of the application. */
     private static Optional<WantedMembersProvider> provider(String scheme) {
         return find(scheme, ServiceLoader.load(WantedMembersProvider.class, MemberSources.class.getClassLoader()))
-                .or(() -> find(scheme, ServiceLoader.load(WantedMembersProvider.class)));
+                .or(() -> find(scheme, ServiceLoader.load(WantedMembersProvider.class)))
+                .or(() -> Optional.ofNullable(OWN.get(scheme)).map(own -> own.load(scheme)));
     }
 
     private static Optional<WantedMembersProvider> find(String scheme, ServiceLoader<WantedMembersProvider> providers) {
@@ -50,14 +68,6 @@ final class MemberSources {
                 .map(ServiceLoader.Provider::get)
                 .filter(provider -> provider.scheme().equalsIgnoreCase(scheme))
                 .findFirst();
-    }
-
-    private static IllegalArgumentException missing(String scheme, String source) {
-        String artifact = ARTIFACTS.get(scheme);
-        return artifact == null
-                ? unknown(source)
-                : new IllegalArgumentException("'" + scheme + ":' needs " + artifact
-                        + " on the class path; a merged jar must keep its META-INF/services");
     }
 
     private static IllegalArgumentException unknown(String source) {
