@@ -12,36 +12,62 @@ import io.consenso.ViewableState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Forwards all calls to another state machine, which keeps its timers, events, views and files. Subclasses override what
  * they change, for example {@link #apply} to measure commands.
  *
  * <p>The commands of timers also pass through {@link #apply}, as the wrapped state machine has set them and with the session
- * 0. Keep all replicated state in the wrapped state machine: if that is on disk, the replica calls neither {@link #snapshot}
- * nor {@link #restore}.
+ * 0. Keep all replicated state in the wrapped state machine: if that is on disk, its snapshots are its files, and
+ * pass through neither {@link #snapshot} nor {@link #restore}.
  */
 public abstract class ForwardingState implements StateMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardingState.class);
+
     private final StateMachine machine;
 
     /**
-     * Creates a wrapper around this state machine.
+     * Creates a wrapper around this state machine, which nothing else may use. Logs a warning if the state machine is on
+     * disk, and the subclass overrides {@link #snapshot} or {@link #restore}.
      *
-     * @throws IllegalArgumentException if the subclass implements {@link DiskState} or {@link ViewableState}, and would hide
-     *     that of the state machine
+     * @throws IllegalArgumentException if the subclass implements {@link DiskState}, or if both implement {@link
+     *     ViewableState}
      */
     protected ForwardingState(StateMachine machine) {
         this.machine = Objects.requireNonNull(machine);
-        for (Class<?> single : List.of(DiskState.class, ViewableState.class)) {
-            if (single.isAssignableFrom(getClass()) && machine.feature(single).isPresent()) {
-                throw new IllegalArgumentException(getClass().getName() + " must not implement "
-                        + single.getSimpleName() + ", because that would hide the one of "
-                        + machine.getClass().getName());
-            }
+        if (this instanceof DiskState) {
+            throw hiding(DiskState.class, "snapshots");
+        } else if (this instanceof ViewableState
+                && machine.feature(ViewableState.class).isPresent()) {
+            throw hiding(ViewableState.class, "views");
+        }
+        // Not refused, because a wrapper may only measure these calls, or read the streams of an earlier version.
+        if ((overrides("snapshot") || overrides("restore", InputStream.class))
+                && machine.feature(DiskState.class).isPresent()) {
+            LOG.warn(
+                    "{} overrides snapshot or restore, but the snapshots of {} are its files and bypass these methods;"
+                            + " keep all replicated state in the wrapped state machine",
+                    getClass().getName(),
+                    machine.getClass().getName());
+        }
+    }
+
+    private IllegalArgumentException hiding(Class<?> type, String hidden) {
+        return new IllegalArgumentException(
+                getClass().getName() + " must not implement " + type.getSimpleName() + ", because that would hide the "
+                        + hidden + " of " + machine.getClass().getName());
+    }
+
+    private boolean overrides(String method, Class<?>... parameters) {
+        try {
+            return getClass().getMethod(method, parameters).getDeclaringClass() != ForwardingState.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -93,7 +119,8 @@ public abstract class ForwardingState implements StateMachine {
 
     /**
      * Returns the feature of the wrapped state machine, or this object if it implements the type. If both are an {@link
-     * EffectSource}, both receive the effects. If both are {@link AutoCloseable}, both are closed, the wrapper first.
+     * EffectSource}, both receive the effects. If both are {@link AutoCloseable}, the result closes both, the wrapper
+     * first. The testkit uses that; a replica closes only a {@link DiskState}.
      */
     @Override
     public final <T> Optional<T> feature(Class<T> type) {

@@ -5,6 +5,10 @@ package io.consenso.forwarding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -18,13 +22,16 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A method with a default needs no override to compile, so only these tests notice that a wrapper misses it. */
 class ForwardingTest {
@@ -140,6 +147,66 @@ class ForwardingTest {
                 .hasMessageContaining("must not implement ViewableState");
         assertThat(new WithViews(recorder(StateMachine.class)).feature(ViewableState.class))
                 .containsInstanceOf(WithViews.class);
+    }
+
+    @Test
+    void aWrapperMustNotPutFilesInPlaceOfTheSnapshots() {
+        final class WithFiles extends ForwardingState implements DiskState {
+            WithFiles(StateMachine machine) {
+                super(machine);
+            }
+
+            @Override
+            public void open(Path live) {}
+
+            @Override
+            public void capture(Path target) {}
+
+            @Override
+            public void close() {}
+        }
+
+        assertThatThrownBy(() -> new WithFiles(recorder(StateMachine.class)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not implement DiskState");
+    }
+
+    @Test
+    void ownSnapshotsAroundAStateOnDiskCauseAWarning() {
+        final class WithSnapshots extends ForwardingState {
+            WithSnapshots(StateMachine machine) {
+                super(machine);
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return out -> out.write(1);
+            }
+        }
+        StateMachine onDisk = machineWith(DiskState.class, recorder(DiskState.class));
+
+        assertThat(warningsOf(() -> new WithSnapshots(onDisk)))
+                .singleElement()
+                .asString()
+                .contains("WithSnapshots overrides snapshot or restore");
+        assertThat(warningsOf(() -> new WithSnapshots(recorder(StateMachine.class))))
+                .isEmpty();
+        assertThat(warningsOf(() -> new ForwardingState(onDisk) {})).isEmpty();
+    }
+
+    private static List<String> warningsOf(Supplier<ForwardingState> creation) {
+        Logger logger = (Logger) LoggerFactory.getLogger(ForwardingState.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            assertThat(creation.get()).isNotNull();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     /** A deprecated method calls another one, which the subclass may have overridden. So it is not forwarded. */
