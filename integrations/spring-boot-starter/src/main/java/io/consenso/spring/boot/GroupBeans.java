@@ -10,6 +10,7 @@ import io.consenso.Schema;
 import io.consenso.TypedGroup;
 import io.consenso.TypedStateMachine;
 import io.consenso.client.Client;
+import io.consenso.forwarding.ForwardingState;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.Map;
@@ -233,7 +234,31 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
 
     /** Returns the state machine of a group. */
     ReplicatedState machine(String group) {
-        return instance(machineBean(group));
+        ReplicatedState machine = instance(machineBean(group));
+        if (machine instanceof ForwardingState wrapper) {
+            machines.keySet().stream()
+                    .filter(other -> !other.equals(group))
+                    .forEach(other -> requireNotWrapped(other, wrapper, machineBean(group)));
+        }
+        return machine;
+    }
+
+    /** Two replicas would apply their logs to one object. A bean that does not exist yet is not wrapped. */
+    @SuppressWarnings("ReferenceEquality")
+    private void requireNotWrapped(String group, ForwardingState wrapper, String wrapperBean) {
+        String bean = machineBean(group);
+        Object created = beans.isCurrentlyInCreation(bean) ? null : beans.getSingleton(bean);
+        if (created == null) {
+            return;
+        }
+        Object machine = withoutProxy(created);
+        if (wrapper.feature(machine.getClass()).orElse(null) == machine) {
+            throw new StartFailure(
+                    "The bean '" + wrapperBean + "' wraps the state machine of the group '" + group
+                            + "', so two groups would change one state.",
+                    "Make only the wrapper a bean, with @ReplicatedGroup(\"" + group
+                            + "\"), and create the state machine in its @Bean method.");
+        }
     }
 
     /** Returns the state machine of another member in a test. */
@@ -261,11 +286,13 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
             throw needsItsReplica(bean);
         }
         beans.registerDependentBean(bean, GROUPS);
-        // A proxy has none of the fields, and its final methods do not reach the target.
-        for (Object target = machine; target != null; target = AopProxyUtils.getSingletonTarget(target)) {
-            machine = target;
-        }
-        return (ReplicatedState) machine;
+        return (ReplicatedState) withoutProxy(machine);
+    }
+
+    /** A proxy has none of the fields, and its final methods do not reach the target. */
+    private static Object withoutProxy(Object bean) {
+        Object target = AopProxyUtils.getSingletonTarget(bean);
+        return target == null ? bean : withoutProxy(target);
     }
 
     private static StartFailure needsItsReplica(String bean) {
