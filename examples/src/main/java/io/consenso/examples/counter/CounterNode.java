@@ -33,7 +33,7 @@ final class CounterNode {
         Protocol protocol = Protocol.named(args[1]);
         boolean isOld = hasOldGroup(directory, self);
         if (protocol == Protocol.RAFT && !isOld) {
-            Counter.main(args);
+            Counter.main(new String[] {args[0]});
             return;
         }
         Counter state = new Counter();

@@ -4,13 +4,14 @@ package io.consenso.examples.counter;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the README prints the counter. */
+/** Tests the arguments of the counter, and that the README prints it. */
 class CounterTest {
     private static final Path ROOT = requireNonNull(Path.of("").toAbsolutePath().getParent());
 
@@ -22,6 +23,13 @@ class CounterTest {
     @Test
     void itStaysUnderFortyLinesImportsAndAll() throws IOException {
         assertThat(program().lines()).hasSizeLessThan(40);
+    }
+
+    @Test
+    void itRefusesAnythingButTheNameOfAMember() {
+        for (String[] args : new String[][] {{}, {"d"}, {"A"}, {"ab"}, {"a", "paxos"}}) {
+            assertThatThrownBy(() -> Counter.main(args)).hasMessage("pass one of [a, b, c]");
+        }
     }
 
     private static String program() throws IOException {
