@@ -47,7 +47,8 @@ public interface GroupAdmin {
     /**
      * Replaces the lost storage of a member. First start the member with an empty storage and otherwise as always. It
      * waits. The group then removes the member with the lost storage, and adds it with the new one as the same kind of
-     * member. The future completes when the member takes part again.
+     * member. The future completes when the member takes part again. It also takes back a member whose directory was found
+     * to be an old copy.
      *
      * <p>The change is refused if the peer is no member, does not answer or still has its storage, or if the group cannot do
      * without it. After {@link ConsensusException.OutcomeUnknown}, call this method again if the peer is still among the
