@@ -28,9 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** An established connection, after the handshake. It is the last handler of its pipeline. */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a failure closes the channel, which channelInactive handles
-final class Connection extends ChannelInboundHandlerAdapter {
+@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which channelInactive handles
+public final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * Receivers do their work on the event loop, which sends nothing while it reads. So reading pauses after this many
      * frames. Otherwise the peer could miss the heartbeats of a process that is only busy.

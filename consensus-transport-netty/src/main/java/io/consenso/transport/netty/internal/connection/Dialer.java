@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Of two peers, the one with the smaller id connects first. If it does not try for some time, it may not know the
  * address of the other one, which then connects.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a failure closes the channel, and the next check sees that
-final class Dialer {
+@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, and the next check sees that
+public final class Dialer {
     /** The other peer connects if the first one has not tried for this number of the longest pauses. */
     private static final int SILENT_PAUSES = 8;
 

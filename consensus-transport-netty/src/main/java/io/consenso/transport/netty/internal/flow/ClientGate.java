@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * it, while the budget has no room for its next frame, and while the receiver does not take the last one. A frame
  * gets all its memory at once, so incomplete frames never wait for each other. Must run on the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a failure closes the channel, which Connection handles
-final class ClientGate implements FrameReader.Gate {
+@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
+public final class ClientGate implements FrameReader.Gate {
     /** Limits the bytes that have left the socket when a pause begins. */
     private static final int READ_BYTES_MAX = 8 << 10;
 

@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  * cannot take them. While all are taken, further callers wait in the queue of the listening socket, and handshakes
  * that take too long are closed.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a listener of the close future frees each place
-final class ConnectionLimit {
+@SuppressWarnings("FutureReturnValueIgnored") // a listener of the close future frees each place
+public final class ConnectionLimit {
     private static final int HANDSHAKES_MIN = 2;
     private static final int HANDSHAKES_MAX = 256;
     private static final int CLIENTS_MAX = 10_000;

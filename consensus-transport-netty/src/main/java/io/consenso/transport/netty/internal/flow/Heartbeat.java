@@ -15,9 +15,8 @@ import java.util.List;
  * Detects a peer that no longer sends but has not closed its connection, as after a network failure. TCP alone would
  * retransmit for many minutes, and would resume late once the network works again. Must run on the event loop.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a failure closes the channel, which Connection handles
-final class Heartbeat {
+@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
+public final class Heartbeat {
     /** The ticks in one idle timeout. */
     static final int TICKS = 4;
 

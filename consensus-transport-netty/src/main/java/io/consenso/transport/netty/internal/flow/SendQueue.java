@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The send queue of one connection. The sender's thread encodes the frames. The event loop writes all queued frames and
  * flushes once, so a burst of frames costs one system call.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // a failure closes the channel, which Connection handles
-final class SendQueue {
+@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which Connection handles
+public final class SendQueue {
     private final Channel channel;
     private final Counters counters;
     private final SendQuota quota;

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * trusted. The connection of a client is then closed, so that it connects again with its renewed certificate. That of a
  * member stays open, because its groups need it. Thread-safe.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // the right has ended even if the channel cannot be closed
-final class Administrators {
+@SuppressWarnings("FutureReturnValueIgnored") // the right has ended even if the channel cannot be closed
+public final class Administrators {
     private final Map<PeerId, Right> rights = new ConcurrentHashMap<>();
     private final RateLimitedLog log;
 

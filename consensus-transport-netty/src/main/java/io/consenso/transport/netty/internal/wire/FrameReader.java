@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Splits the received bytes into records and passes on the body of each record, in its own heap array, if the checksum
  * is right. The array grows in a few large steps as bytes arrive, so an announced length allocates nothing.
  */
-@SuppressWarnings("FutureReturnValueIgnored")
-public // if a channel cannot be closed, the next read tries again
-final class FrameReader extends ChannelInboundHandlerAdapter {
+@SuppressWarnings("FutureReturnValueIgnored") // if a channel cannot be closed, the next read tries again
+public final class FrameReader extends ChannelInboundHandlerAdapter {
     private static final short TLS_HANDSHAKE = 0x1603;
     private static final byte[] EMPTY = new byte[0];
 

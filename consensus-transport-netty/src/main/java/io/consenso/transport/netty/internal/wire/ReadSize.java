@@ -9,9 +9,8 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.IntSupplier;
 
 /** Sizes the reads from a socket as Netty does by default, but not above a limit that may change. */
-@SuppressWarnings("deprecation")
-public // the signatures of Netty use the type Handle
-final class ReadSize extends AdaptiveRecvByteBufAllocator {
+@SuppressWarnings("deprecation") // the signatures of Netty use the type Handle
+public final class ReadSize extends AdaptiveRecvByteBufAllocator {
     private static final int READS_PER_PASS = 16;
 
     private final IntSupplier bytesMax;
