@@ -40,7 +40,7 @@ final class FailingDiskTest {
     private static final int STEPS = 200;
 
     @TempDir
-    static Path root;
+    Path root;
 
     private static FaultyDisk disk;
 
@@ -126,8 +126,7 @@ final class FailingDiskTest {
         }
     }
 
-    private static void runWithOneFailedSync(long seed, String on, Predicate<StorageScript.Snapshot> last)
-            throws Exception {
+    private void runWithOneFailedSync(long seed, String on, Predicate<StorageScript.Snapshot> last) throws Exception {
         RestartSequence sequence = new RestartSequence(disk, root, seed, "FailingDiskTest#does*");
         DiskFault once =
                 DiskFault.none(seed).withFailing(DiskFault.Kind.FSYNC, 1, 1).withFailingOn(on);
@@ -153,7 +152,7 @@ final class FailingDiskTest {
         }
     }
 
-    private static void run(DiskFault.Kind kind, long number, List<String> seen) throws Exception {
+    private void run(DiskFault.Kind kind, long number, List<String> seen) throws Exception {
         long seed = number * 100 + KINDS.indexOf(kind);
         Random random = new Random(seed);
         RestartSequence sequence =
