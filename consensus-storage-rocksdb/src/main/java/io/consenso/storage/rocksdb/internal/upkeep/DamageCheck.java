@@ -91,10 +91,18 @@ public final class DamageCheck implements Closeable {
                     pass(this::pace);
                 }
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                if (!isClosed) {
-                    LOG.warn("{}: the check for damage failed, and is repeated: {}", directory, e.toString());
-                }
+                report(e);
             }
+        }
+    }
+
+    private void report(Throwable failure) {
+        try {
+            if (!isClosed) {
+                LOG.warn("{}: the check for damage failed, and is repeated: {}", directory, failure.toString());
+            }
+        } catch (OutOfMemoryError e) {
+            // Logging needs memory, too. The thread must go on, because nothing else repairs damage.
         }
     }
 
