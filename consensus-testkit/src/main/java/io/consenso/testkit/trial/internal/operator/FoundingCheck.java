@@ -10,6 +10,7 @@ import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class FoundingCheck {
     private final Consumer<AssertionError> finding;
     private final Map<PeerId, Seen> nodes = new HashMap<>();
     private Optional<Membership> founders = Optional.empty();
+
+    /** The storages that existed before the first group. Its founding record can name no others. */
+    private final Set<Long> earlyStorages = new HashSet<>();
 
     private boolean hasSecondGroup;
 
@@ -95,6 +99,9 @@ public final class FoundingCheck {
     private void observe(PeerId peer, Seen node, Replica replica) {
         Standing standing = replica.standing();
         Phase phase = standing.phase();
+        if (founders.isEmpty()) {
+            earlyStorages.add(standing.storageId());
+        }
         if (!node.isNew && node.phase == Phase.EMPTY && (phase == Phase.FOUNDING || phase == Phase.MEMBER)) {
             binds(peer, node, standing);
         }
@@ -162,6 +169,7 @@ public final class FoundingCheck {
                     .forEach(voter -> voter.confirmer = voter.firstBound);
         }
         if (founders.equals(standing.founders())
+                && earlyStorages.contains(standing.storageId())
                 && (node.founderStorage == 0 || node.founderStorage == standing.storageId())) {
             node.founderStorage = standing.storageId();
             return;
