@@ -78,9 +78,8 @@ public final class Application {
     }
 
     /** Observes a request to this replica. Its callback may block, unless the answer is there already. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public // the callback has no result
-    void sent(PeerId peer, CompletableFuture<Bytes> answer) {
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback has no result
+    public void sent(PeerId peer, CompletableFuture<Bytes> answer) {
         if (answer.isDone()) {
             return;
         }

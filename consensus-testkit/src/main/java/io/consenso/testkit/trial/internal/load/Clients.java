@@ -93,9 +93,8 @@ public final class Clients {
     }
 
     /** Sends a request of each client to every replica. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public // the history has the outcome
-    void askEverywhere() {
+    @SuppressWarnings("FutureReturnValueIgnored") // the history has the outcome
+    public void askEverywhere() {
         clients.forEach(client -> cluster.peersWithData().forEach(client::ask));
     }
 
