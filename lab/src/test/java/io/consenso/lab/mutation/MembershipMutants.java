@@ -613,6 +613,6 @@ final class MembershipMutants {
                         "runtime/SurvivingReplica",
                         "new StoredGroup(node.resources().storage(), group).verify();",
                         "",
-                        "SurvivingReplicaTest#aReplicaWithADamagedSnapshotIsRefused"));
+                        "SurvivingReplicaTest#aReplicaWithDamageThatOnlyAFullReadFindsIsRefused"));
     }
 }

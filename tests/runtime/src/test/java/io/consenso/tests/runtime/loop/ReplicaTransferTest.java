@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.Role;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
@@ -91,8 +92,15 @@ class ReplicaTransferTest extends ReplicaTest {
     void r27_aLeaderWhoseDiskFailsHandsOverBeforeItHalts() {
         PeerId leader = startFarApart();
         PeerId client = others(leader).get(0);
+        // The notice of a halt also keeps the pause short, so only the order shows the hand-over.
+        boolean[] hasSuccessorFirst = {false};
+        simulation.afterEachEvent(() -> hasSuccessorFirst[0] |= !cluster.isHalted(leader)
+                && others(leader).stream()
+                        .flatMap(peer -> cluster.replica(peer).stream())
+                        .anyMatch(other -> other.status().role() == Role.LEADER));
         double pause = pause(client, () -> node(leader).disk().failNextWrite(new IOException("EIO")));
         print("failed disk", pause);
+        assertThat(hasSuccessorFirst[0]).isTrue();
         assertThat(pause).isLessThan(8);
         assertThat(cluster.halted()).containsOnlyKeys(leader);
         assertThat(cluster.leader()).isPresent().isNotEqualTo(Optional.of(leader));

@@ -280,6 +280,17 @@ class SurvivingReplicaTest extends ReplicaTest {
         assertRefused(N3, "cannot read the data of n3");
     }
 
+    /** Such a log opens, and neither the engine nor the search for members reads the entry. */
+    @Test
+    void aReplicaWithDamageThatOnlyAFullReadFindsIsRefused() {
+        proposeMany(start(3), 5, "a");
+        run(100);
+        long index = checkpoint(N3).index();
+        cluster.peers().forEach(cluster::crash);
+        node(N3).disk().damageEntryRepairably(GROUP, index - 1);
+        assertRefused(N3, "cannot read the data of n3");
+    }
+
     /** The survivor gets the next number. Multi-Paxos has numbers above 1,023 only from version 3 of the library on. */
     @Test
     void aMemberNumberThatOlderBuildsCannotReadRaisesTheVersion() {
