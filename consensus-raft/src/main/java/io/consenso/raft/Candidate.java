@@ -19,6 +19,9 @@ final class Candidate extends RaftRole {
     /** After this many doublings, the pause after a refused vote is as long as an election timeout. */
     private static final int DOUBLINGS_MAX = 3;
 
+    /** After this many lost elections in a row, random pauses are not trusted to separate the candidates. */
+    private static final int LOST_BEFORE_GIVING_WAY = 2;
+
     /** The multiplier of Fibonacci hashing. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -32,6 +35,7 @@ final class Candidate extends RaftRole {
     private boolean isRefused;
     private boolean isSuccessor;
     private boolean isEarly;
+    private boolean mustGiveWay;
     private boolean hasWithdrawn;
 
     private Candidate(Node node, boolean isPreVote, int electionsLost, long timeoutNanos) {
@@ -55,7 +59,9 @@ final class Candidate extends RaftRole {
 
     /** Starts again with a pre-vote, after a timeout. */
     Candidate retry() {
-        return preVote(node(), isPreVote ? electionsLost : electionsLost + 1);
+        Candidate next = preVote(node(), isPreVote ? electionsLost : electionsLost + 1);
+        next.mustGiveWay = isPreVote ? mustGiveWay && !hasWithdrawn : next.electionsLost >= LOST_BEFORE_GIVING_WAY;
+        return next;
     }
 
     private static Candidate preVote(Node node, int electionsLost) {
@@ -143,13 +149,18 @@ final class Candidate extends RaftRole {
     }
 
     /**
-     * Lets one of two early candidates withdraw until its next attempt, so that they do not split the votes. Later
-     * attempts never withdraw, because the other candidate may be unable to win.
+     * Lets one of two candidates withdraw until its next attempt, so that they do not split the votes: in an early
+     * election, and after lost ones. The next attempt does not withdraw, because the other candidate may be unable to win.
      */
     @Override
     void grantedPreVote(PeerId to, Message.RequestPreVote request) {
         LogPosition own = node().log().last();
-        hasWithdrawn |= isEarly && (!request.last().equals(own) || rank(to, own) < rank(node().self(), own));
+        boolean isBehind = !request.last().equals(own) || rank(to, own) < rank(node().self(), own);
+        if (isBehind && mustGiveWay && !hasWithdrawn) {
+            // The links may be slow, so the other candidate gets a whole timeout.
+            deadline = node().now() + node().delays().timeoutNanos();
+        }
+        hasWithdrawn |= isBehind && (isEarly || mustGiveWay);
     }
 
     /** Orders candidates with equal logs. It depends on the log, so that not all groups of a node get the same leader. */

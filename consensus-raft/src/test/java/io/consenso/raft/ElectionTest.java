@@ -265,6 +265,29 @@ class ElectionTest {
     }
 
     @Test
+    void afterTwoLostElectionsACandidateGivesWayForOneTimeout() {
+        EngineHarness harness = new EngineHarness().having(3).start();
+        for (long term : new long[] {3, 4}) {
+            harness.passTime(2 * T).poll();
+            harness.receive(N2, new Message.RequestPreVote(term, at(1, 3)));
+            harness.receive(N3, new Message.PreVoteReply(term, true));
+            assertThat(harness.poll().progress().epoch()).isEqualTo(term + 1);
+        }
+        // On a slow link, the pre-vote is repeated before the request of the other candidate arrives.
+        harness.passTime(2 * T).poll();
+        harness.passTime(T / 4).poll();
+        harness.receive(N2, new Message.RequestPreVote(5, at(1, 3)));
+        harness.passTime(T - 1).receive(N3, new Message.PreVoteReply(5, true));
+        assertThat(harness.poll().progress().epoch()).isEqualTo(5);
+
+        // The other candidate may be unable to win.
+        harness.receive(N2, new Message.RequestPreVote(5, at(1, 3)));
+        harness.passTime(T + 1).receive(N2, new Message.RequestPreVote(5, at(1, 3)));
+        harness.receive(N3, new Message.PreVoteReply(5, true));
+        assertThat(harness.poll().progress().epoch()).isEqualTo(6);
+    }
+
+    @Test
     void aGrantedPreVotePostponesAnEarlyElectionOnlyOnce() {
         EngineHarness harness = new EngineHarness().having(3).start();
         harness.receive(N2, new Message.Heartbeat(3, 0, 1));
