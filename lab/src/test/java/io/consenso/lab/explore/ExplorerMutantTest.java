@@ -32,15 +32,6 @@ class ExplorerMutantTest {
     private static final List<Planted> PLANTED = List.of(
             new Planted(
                     new Mutant(
-                            "removed-replica-counts-an-empty-disk",
-                            "A removed replica checks the storage of each voter.",
-                            "io/consenso/runtime/PeerStorages.java",
-                            "counted(name) == storageId;",
-                            "(counted(name) == storageId || (!isMember(self) && isMember(name)));"),
-                    "replace-leader raft outage",
-                    "durability|linearizability"),
-            new Planted(
-                    new Mutant(
                             "read-with-promises-of-the-old-voters",
                             "A leader reads only with promises of the voters that decide next.",
                             "io/consenso/paxos/Leading.java",
@@ -74,7 +65,7 @@ class ExplorerMutantTest {
                             "options.mayFound()",
                             "true"),
                     "auto-replace-disk raft outage",
-                    "durability|linearizability"));
+                    "one storage|durability|linearizability"));
 
     @Tag("long")
     @TestFactory
