@@ -114,9 +114,12 @@ class ReadScenarioTest {
         EngineReplica<Message> leader = cluster.n(1);
         leader.changeMembership(now -> now.without(cluster.n(2).id()));
         List<Long> reads = List.of(leader.read(), leader.read(), leader.read());
-        cluster.drop(envelope -> envelope.message() instanceof Message.Heartbeat);
-        cluster.settle();
-        cluster.n(2).crash(0);
+        while (leader.progress().membership().contains(cluster.n(2).id())) {
+            cluster.drop(envelope -> envelope.message() instanceof Message.Heartbeat);
+            cluster.deliver(cluster.network().get(0));
+        }
+        // Any further answer would confirm the reads.
+        cluster.isolate(leader);
         cluster.run(T);
         assertThat(leader.granted()).extracting(ReadGrant::readId).containsExactlyElementsOf(reads);
     }

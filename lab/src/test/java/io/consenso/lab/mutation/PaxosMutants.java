@@ -579,8 +579,8 @@ final class PaxosMutants {
                         "lease-extended-by-a-vote",
                         "Only the answer to a heartbeat extends the lease.",
                         "LeaderReads",
-                        "lease.confirmed(reached(peer -> peer.round));",
-                        "lease.confirmed(reached(this::answeredRound));",
+                        "return Math.max(peer.round, rounds.answeredBy(peer.votedTo));",
+                        "return peer.round = Math.max(peer.round, rounds.answeredBy(peer.votedTo));",
                         "LeaseScenarioTest#aVoteConfirmsAReadButGivesNoLease"),
                 mutant(
                         "read-confirmed-by-too-few",
