@@ -102,7 +102,7 @@ public final class FrameSender {
     }
 
     /**
-     * Runs a change of the members, and returns the poll without the messages for peers that the change gives another
+     * Runs a change of the members or of the role, and returns the poll without the messages for peers that the change gives another
      * storage. The engine may have made them before the change, from what it knew of the former storage. Loop lane.
      */
     public <M> Ready<M> acrossChange(Ready<M> ready, Runnable change) {

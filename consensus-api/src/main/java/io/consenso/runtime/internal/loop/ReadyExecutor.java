@@ -95,14 +95,19 @@ final class ReadyExecutor<M> {
         current.polled(ready.progress());
     }
 
-    /** Brings the stored state up to date. Returns the poll without the messages that a change of the members outdates. */
+    /** Brings the stored state up to date. Returns the poll without the messages that would go to another storage. */
     private Ready<M> followMembers(Progress before, Ready<M> polled) {
         Membership members = polled.progress().membership();
         // The messages of this poll may be for new members.
         Ready<M> ready = before.membership().equals(members)
                 ? polled
                 : frames.acrossChange(polled, () -> formation.follow(members));
-        operations.beforeMessages(ready.progress());
+        Progress now = ready.progress();
+        if (before.role() == Role.LEADER && now.role() != Role.LEADER) {
+            // Unlike a leader, a follower also addresses a storage that does not count.
+            return frames.acrossChange(ready, () -> operations.beforeMessages(now));
+        }
+        operations.beforeMessages(now);
         return ready;
     }
 
