@@ -15,9 +15,9 @@ import io.consenso.spi.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,14 +102,19 @@ public final class FrameSender {
     }
 
     /**
-     * Runs a change of the members or of the role, and returns the poll without the messages for peers that the change gives another
-     * storage. The engine may have made them before the change, from what it knew of the former storage. Loop lane.
+     * Runs what follows from a poll, and returns the poll without the messages for peers that have another storage
+     * afterwards. The engine may have made them from what it knew of the former storage. Loop lane.
      */
     public <M> Ready<M> acrossChange(Ready<M> ready, Runnable change) {
         Map<PeerId, Long> before = new HashMap<>();
-        Stream.concat(ready.sendNow().stream(), ready.sendAfterPersist().stream())
-                .forEach(send -> before.put(send.to(), stored.peers().addressOf(send.to())));
+        Consumer<Ready.Send<M>> note = send -> before.put(send.to(), route(send.to()).addressee);
+        ready.sendNow().forEach(note);
+        ready.sendAfterPersist().forEach(note);
+        int revision = peers.revision();
         change.run();
+        if (revision == peers.revision()) {
+            return ready;
+        }
         Predicate<Ready.Send<M>> isForSameStorage = send -> {
             long former = before.getOrDefault(send.to(), Envelope.NO_STORAGE);
             return former == Envelope.NO_STORAGE || former == stored.peers().addressOf(send.to());

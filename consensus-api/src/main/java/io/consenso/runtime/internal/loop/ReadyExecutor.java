@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.Membership;
 import io.consenso.Role;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
@@ -80,7 +79,8 @@ final class ReadyExecutor<M> {
     void execute(Ready<M> polled, long nowNanos) {
         polledAtNanos = nowNanos;
         Progress before = current.progress();
-        Ready<M> ready = shortPath.isSteady() ? polled : followMembers(before, polled);
+        Ready<M> ready =
+                shortPath.isSteady() ? polled : frames.acrossChange(polled, () -> follow(before, polled.progress()));
         redundancy.follow(ready.progress(), catchUp.isReachedBy(ready.progress().commitIndex()), nowNanos);
         Log.Batch change = log.append(ready);
         if (pacing.isAsleep()
@@ -95,20 +95,12 @@ final class ReadyExecutor<M> {
         current.polled(ready.progress());
     }
 
-    /** Brings the stored state up to date. Returns the poll without the messages that would go to another storage. */
-    private Ready<M> followMembers(Progress before, Ready<M> polled) {
-        Membership members = polled.progress().membership();
-        // The messages of this poll may be for new members.
-        Ready<M> ready = before.membership().equals(members)
-                ? polled
-                : frames.acrossChange(polled, () -> formation.follow(members));
-        Progress now = ready.progress();
-        if (before.role() == Role.LEADER && now.role() != Role.LEADER) {
-            // Unlike a leader, a follower also addresses a storage that does not count.
-            return frames.acrossChange(ready, () -> operations.beforeMessages(now));
+    /** Brings the stored state up to date, because the messages of this poll may be for new members. */
+    private void follow(Progress before, Progress now) {
+        if (!before.membership().equals(now.membership())) {
+            formation.follow(now.membership());
         }
         operations.beforeMessages(now);
-        return ready;
     }
 
     private void sendNow(List<Ready.Send<M>> messages, long nowNanos) {
