@@ -80,7 +80,7 @@ final class RuntimeFrames {
                 }
             }
             case SUCCESSION -> {
-                if (peers.counts(from, envelope.storageId())) {
+                if (peers.isHeeded(from, envelope.storageId())) {
                     operations.onSuccession(from, content);
                 }
             }

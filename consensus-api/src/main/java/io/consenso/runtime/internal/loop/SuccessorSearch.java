@@ -185,7 +185,10 @@ final class SuccessorSearch {
         if (!isOffered && mayLead && supporters.contains(self) && hasQuorum()) {
             noteOffer();
             Succession offer = round.toBuilder().setStep(Step.OFFER).build();
-            otherVoters().forEach(voter -> send(voter, offer));
+            Set<PeerId> receivers = otherVoters();
+            // A leader that removes itself is not a voter.
+            leader().ifPresent(receivers::add);
+            receivers.forEach(peer -> send(peer, offer));
         }
     }
 
