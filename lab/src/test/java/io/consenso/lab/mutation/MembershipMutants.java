@@ -524,6 +524,20 @@ final class MembershipMutants {
                         "former != Envelope.ANY_STORAGE",
                         "ReplicaLostDiskTest#aMessageForTheLostStorageDoesNotReachTheNewOne"),
                 mutant(
+                        "storage-changes-unnoticed-when-a-leader-steps-down",
+                        "A message that a leader made for the counted storage is not sent to another after it steps down.",
+                        "ReadyExecutor",
+                        "Progress before = current.progress();",
+                        "Progress before = current.progress(); if (polled.progress().role() != Role.LEADER) log.stored().peers().setLeader(false);",
+                        "ReplicaLostDiskTest#aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage"),
+                mutant(
+                        "storage-changes-unnoticed-when-a-candidate-wins",
+                        "An answer to a storage that does not count is not sent to the counted one after an election.",
+                        "ReadyExecutor",
+                        "Progress before = current.progress();",
+                        "Progress before = current.progress(); if (polled.progress().role() == Role.LEADER) log.stored().peers().setLeader(true);",
+                        "ReplicaLostDiskTest#anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne"),
+                mutant(
                         "member-with-its-storage-replaced",
                         "A member that has not lost its storage is not removed to replace it.",
                         "runtime/MembershipRequests",

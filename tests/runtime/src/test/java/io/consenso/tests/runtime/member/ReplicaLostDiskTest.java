@@ -3,16 +3,21 @@
 package io.consenso.tests.runtime.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
+import io.consenso.engine.EngineFactory;
 import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.SimulatedDisk;
 import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.runtime.fixture.Protocol;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -83,6 +88,88 @@ class ReplicaLostDiskTest extends ReplicaTest {
             assertThat(cluster.halted()).as("pause at %d ms", pauseAt).isEmpty();
             assertThat(replaced).isCompleted();
         }
+    }
+
+    /** After its pause, the leader makes a heartbeat and learns of its successor. With some seeds, that is one step. */
+    @Test
+    void aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage() {
+        for (int seed = 1; seed <= 8; seed++) {
+            returnWithTheReplacedStorage(engine(), seed);
+            // The replaced storage must not learn the new epoch, nor let the leader send its messages first.
+            simulation.network().cutOneWay(N2, N3);
+            dropWhere(frame -> true, N3);
+            run(50);
+            var unused = cluster.transferLeadership(N1, N2);
+            run(5);
+            node(N1).pause(Duration.ofMillis(300));
+            run(1_000);
+
+            assertThat(cluster.halted()).as("seed %d", seed).isEmpty();
+            assertThat(cluster.leader()).contains(N2);
+        }
+    }
+
+    /** After its pause, the candidate answers the replaced storage and wins. With some seeds, that is one step. */
+    @Test
+    void anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne() {
+        EngineFactory<?> raft = Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT);
+        for (int seed = 1; seed <= 8; seed++) {
+            returnWithTheReplacedStorage(raft, seed);
+            long counted = cluster.status(N1).membership().member(N3).storageId();
+            List<Envelope> sent = withholdEngineFrames(N2, N3);
+            run(500);
+            assertThat(sent).isNotEmpty().noneMatch(envelope -> envelope.addressee() == counted);
+
+            var unused = cluster.transferLeadership(N1, N2);
+            runUntil(() -> cluster.status(N2).role() == Role.CANDIDATE);
+            run(15);
+            node(N2).pause(Duration.ofMillis(300));
+            run(1_000);
+
+            assertThat(cluster.leader()).contains(N2);
+            assertThat(sent)
+                    .as("seed %d", seed)
+                    .filteredOn(envelope -> envelope.addressee() == counted)
+                    .map(envelope ->
+                            raft.codec().decode(envelope.content()).getClass().getSimpleName())
+                    .contains("Heartbeat")
+                    .doesNotContain("PreVoteReply", "TermNotice");
+        }
+    }
+
+    private List<Envelope> withholdEngineFrames(PeerId sender, PeerId receiver) {
+        List<Envelope> withheld = new ArrayList<>();
+        simulation.network().filter((from, to, group, frame) -> {
+            if (from.equals(sender) && to.equals(receiver) && Envelope.Kind.ENGINE.isOf(frame)) {
+                withheld.add(assertDoesNotThrow(() -> Envelope.parse(frame)));
+                return Verdict.DROP;
+            }
+            return Verdict.DELIVER;
+        });
+        return withheld;
+    }
+
+    /** Lets n3 run with a storage that was replaced and has a short log. The others have met it, and n1 leads. */
+    private void returnWithTheReplacedStorage(EngineFactory<?> engine, long seed) {
+        prepare(3, seed, engine);
+        cluster.start();
+        PeerId first = cluster.awaitLeader(SOON);
+        run(1_000);
+        cluster.await(cluster.transferLeadership(first, N1), SOON);
+        propose(N1, "a");
+        assertAllAgree();
+        node(N3).kill();
+        SimulatedDisk.Image replaced = node(N3).disk().image();
+        cluster.loseDisk(N3);
+        replaceStorage(N3);
+        proposeMany(N1, 10, "b");
+        assertAllAgree();
+        node(N3).kill();
+        node(N3).disk().rollBack(replaced);
+        restart(N3);
+        delayMessages(10, 0);
+        run(3_000);
+        assertThat(cluster.leader()).contains(N1);
     }
 
     @Test
