@@ -9,11 +9,6 @@ import java.nio.file.Path;
 public interface Scenario {
     String name();
 
-    /** Returns whether a short run leaves this scenario out. */
-    default boolean isLong() {
-        return false;
-    }
-
     /**
      * Runs the scenario.
      *

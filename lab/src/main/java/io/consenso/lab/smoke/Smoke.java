@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ public final class Smoke implements Callable<Integer> {
             description = "For how many seconds the name server does not answer; 20 by default.")
     private int hangSeconds;
 
-    @Option(names = "--short", description = "Runs each scenario with one engine, and leaves out the long ones.")
+    @Option(names = "--short", description = "Runs each scenario with one engine, and leaves out the long ones unless named.")
     private boolean isShort;
 
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
@@ -71,30 +72,42 @@ public final class Smoke implements Callable<Integer> {
 
     private Smoke() {}
 
-    private List<Scenario> scenarios() {
+    /** A short run alternates between the engines in this order. */
+    private List<Scenario> shortScenarios() {
         return List.of(
                 new KillScenario(),
                 new RecoveryScenario(),
-                new SlowLinkScenario(),
-                new PowerLossScenario(),
-                new MachineScenario(hangSeconds),
-                new FullDiskScenario(),
                 new MembersScenario(),
-                new UpgradeScenario("0.2", new Version(1, 1)),
+                new PowerLossScenario(),
                 new UpgradeScenario("0.3", new Version(3, 2)),
-                new LostMajorityScenario(),
+                new FullDiskScenario(),
                 new LockScenario(),
+                new LostMajorityScenario(),
+                new LedgerKillScenario(),
+                new DamageScenario(),
+                new AutopilotScenario("kv", isShort));
+    }
+
+    private List<Scenario> longScenarios() {
+        return List.of(
+                new SlowLinkScenario(),
+                new MachineScenario(hangSeconds),
+                new UpgradeScenario("0.2", new Version(1, 1)),
                 new MigrationScenario(false),
                 new MigrationScenario(true),
-                new DamageScenario(),
                 new SmallVolumeScenario(),
                 new CrowdScenario(),
-                new LedgerKillScenario(),
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),
-                new AutopilotScenario("kv", isShort),
                 new AutopilotScenario("ledger", isShort));
+    }
+
+    private List<Scenario> scenarios() {
+        return isShort && part.isEmpty()
+                ? shortScenarios()
+                : Stream.concat(shortScenarios().stream(), longScenarios().stream())
+                        .toList();
     }
 
     /** The first argument is the script that starts a node. The others are those of the command line. */
@@ -132,7 +145,7 @@ public final class Smoke implements Callable<Integer> {
         for (Protocol protocol : protocols) {
             for (Scenario scenario : scenarios) {
                 Protocol inTurn = protocols.get(scenarios.indexOf(scenario) % protocols.size());
-                if (!isShort || (protocol == inTurn && !scenario.isLong())) {
+                if (!isShort || protocol == inTurn) {
                     failed += passes(scenario, protocol) ? 0 : 1;
                 }
             }

@@ -32,11 +32,6 @@ public record AutopilotScenario(String example, boolean isShort) implements Scen
     }
 
     @Override
-    public boolean isLong() {
-        return example.equals("ledger");
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         if (!System.getProperty("os.name").equals("Linux")) {
             throw new Scenario.NotRun("only Linux has many loopback addresses");

@@ -29,11 +29,6 @@ public final class MigrationScenario implements Scenario {
     }
 
     @Override
-    public boolean isLong() {
-        return !isAtOnce;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         Builds builds = Builds.of("0.1", launcher);
         try (KvCluster cluster = builds.cluster(protocol, data)) {

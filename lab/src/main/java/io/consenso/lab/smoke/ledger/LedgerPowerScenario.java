@@ -51,11 +51,6 @@ public final class LedgerPowerScenario implements Scenario {
     }
 
     @Override
-    public boolean isLong() {
-        return true;
-    }
-
-    @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
         cut("a capture", Steps::failsInCapture, launcher, protocol, data.resolve("capture"));
         cut("an installation", Steps::failsInInstallation, launcher, protocol, data.resolve("installation"));
