@@ -55,6 +55,7 @@ public final class Subscriber {
     private EventPosition position = EventPosition.FIRST;
     private @Nullable Subscription current;
     private boolean isStopped;
+    private boolean isFaulty;
 
     /** The number of the next event. After a loss, of the first one that is lost. */
     private int next;
@@ -183,6 +184,8 @@ public final class Subscriber {
 
     private void require(boolean condition, String otherwise) {
         if (!condition) {
+            // A faulty feed may deliver events without end, while no time passes.
+            isFaulty = true;
             finding.accept(new AssertionError("feed: " + this + " " + otherwise));
         }
     }
@@ -221,7 +224,7 @@ public final class Subscriber {
             received(event);
             boolean isDelayed = !application.isCalm() && random.nextInt(CALLS_PER_DELAY) == 0;
             Duration delay = isDelayed ? Duration.ofMillis(1L << random.nextInt(DELAY_MILLIS_BITS)) : Duration.ZERO;
-            if (isDelayed && random.nextInt(4) == 0) {
+            if (isFaulty || (isDelayed && random.nextInt(4) == 0)) {
                 cancel();
             } else if (isDelayed && isSlow && requested > 0) {
                 block(delay);
