@@ -43,13 +43,13 @@ record Backend(
         Function<Membership, CompletableFuture<Membership>> changeMembership,
         Function<Membership, CompletableFuture<Membership>> forceMembership,
         Function<PeerId, CompletableFuture<Membership>> replaceStorage) {
-    static Backend of(Replica replica, KvStore store) {
+    static Backend of(Replica replica, LongSupplier longestValueBytes) {
         GroupAdmin admin = replica.admin();
         return new Backend(
                 replica.node().self().value(),
                 replica::propose,
                 replica::query,
-                store::longestValueBytes,
+                longestValueBytes,
                 replica::batch,
                 replica::status,
                 admin::members,

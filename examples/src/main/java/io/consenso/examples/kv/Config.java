@@ -22,7 +22,7 @@ final class Config {
         return switch (request.upper(1)) {
             case "GET" -> get(request, clients);
             case "SET" -> Call.of(set(request));
-            default -> throw Refusal.unknownSubcommand(request);
+            default -> throw request.unknownSubcommand();
         };
     }
 

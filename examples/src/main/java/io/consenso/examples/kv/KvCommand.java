@@ -15,6 +15,18 @@ import java.util.OptionalLong;
  * @param args its arguments, as {@link Op} lists them
  */
 record KvCommand(Op op, List<Bytes> args) {
+    /** The longest value in bytes. */
+    static final int VALUE_BYTES_MAX = 4 << 20;
+
+    /** The longest command: the longest request, with the lengths of its words. Also the longest reply to one. */
+    static final int COMMAND_BYTES_MAX = VALUE_BYTES_MAX + (1 << 20);
+
+    /** The most words of a request. */
+    static final int WORDS_MAX = 128 << 10;
+
+    /** The newest version of the commands. Version 2 adds the limit on the size, and the options of EXPIRE. */
+    static final int VERSION = 2;
+
     KvCommand(Op op, Bytes... args) {
         this(op, List.of(args));
     }

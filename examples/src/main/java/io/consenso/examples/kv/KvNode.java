@@ -157,7 +157,7 @@ final class KvNode implements Closeable {
         if (snapshot > 0) {
             LOG.info("{}: restored snapshot at index {}", node.self(), snapshot);
         }
-        Backend backend = Backend.of(replica, store);
+        Backend backend = Backend.of(replica, store::longestValueBytes);
         parts.add(new LeaderTimer(replica, store, settings.maxMemory()));
         if (settings.http().isPresent()) {
             parts.add(Monitoring.serve(node, settings.http().get()));

@@ -38,18 +38,9 @@ import org.jspecify.annotations.Nullable;
  * the same index must have the same digest.
  */
 public final class KvStore implements StateMachine {
-    /** The longest value in bytes. */
-    static final int VALUE_BYTES_MAX = 4 << 20;
-
-    /** The longest command: the longest request, with the lengths of its words. Also the longest reply to one. */
-    static final int COMMAND_BYTES_MAX = VALUE_BYTES_MAX + (1 << 20);
-
     /** The longest answer to a query. It may depend on the heap, because a query changes nothing. */
     static final long ANSWER_BYTES_MAX =
-            Math.max(COMMAND_BYTES_MAX, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
-
-    /** The newest version of the commands. Version 2 adds the limit on the size, and the options of EXPIRE. */
-    static final int VERSION = 2;
+            Math.max(KvCommand.COMMAND_BYTES_MAX, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
 
     private static final int SNAPSHOT_FORMAT = 1;
     private static final int FORMAT_WITH_EXPIRIES = 2;
@@ -82,7 +73,7 @@ public final class KvStore implements StateMachine {
         try {
             KvCommand decoded = KvCommand.decode(command.payload());
             // Until the version rises, a member with an earlier build may apply this command, too.
-            return within(COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
+            return within(KvCommand.COMMAND_BYTES_MAX, decoded.op().version() <= version ? run(decoded) : NOT_A_COMMAND)
                     .encode();
         } catch (IndexOutOfBoundsException
                 | IllegalArgumentException
@@ -197,7 +188,7 @@ public final class KvStore implements StateMachine {
     }
 
     private Reply getAll(List<Bytes> keys) {
-        if (keys.size() > RequestReader.WORDS_MAX) {
+        if (keys.size() > KvCommand.WORDS_MAX) {
             return NOT_A_COMMAND;
         }
         return new Reply.Array(keys.stream().map(key -> bulkOrNil(map.get(key))).toList());
@@ -320,8 +311,8 @@ public final class KvStore implements StateMachine {
 
     private Reply append(Bytes key, Bytes tail) {
         Bytes old = valueOrEmpty(key);
-        if (old.length() + tail.length() > VALUE_BYTES_MAX) {
-            return Reply.error("string exceeds maximum allowed size (" + VALUE_BYTES_MAX + " bytes)");
+        if (old.length() + tail.length() > KvCommand.VALUE_BYTES_MAX) {
+            return Reply.error("string exceeds maximum allowed size (" + KvCommand.VALUE_BYTES_MAX + " bytes)");
         }
         byte[] joined = new byte[old.length() + tail.length()];
         old.copyTo(joined, 0);
@@ -455,7 +446,7 @@ public final class KvStore implements StateMachine {
 
     private static Bytes readBytes(DataInputStream in) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > COMMAND_BYTES_MAX) {
+        if (length < 0 || length > KvCommand.COMMAND_BYTES_MAX) {
             throw new IOException("the snapshot has a key or value of " + length + " bytes");
         }
         byte[] array = new byte[length];

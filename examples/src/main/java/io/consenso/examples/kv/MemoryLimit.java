@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * Counts the size of the store and compares it with {@code maxmemory}. The size depends only on the content, so all
  * replicas refuse the same commands. It estimates the heap of a 64-bit JVM with compressed references.
  *
- * <p>These numbers decide what logged commands do. Changing one needs a new {@link KvStore#VERSION}.
+ * <p>These numbers decide what logged commands do. Changing one needs a new {@link KvCommand#VERSION}.
  */
 final class MemoryLimit {
     /** A leaf, its share of the trie, and the {@code Bytes} of key and value. */

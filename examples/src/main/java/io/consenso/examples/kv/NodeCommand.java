@@ -217,7 +217,7 @@ final class NodeCommand implements Callable<Integer> {
         if (supportedVersion != null) {
             return supportedVersion;
         }
-        return libraryVersion < 3 ? 1 : KvStore.VERSION;
+        return libraryVersion < 3 ? 1 : KvCommand.VERSION;
     }
 
     private static List<String> ids(List<String> lists) {
@@ -245,7 +245,7 @@ final class NodeCommand implements Callable<Integer> {
                 .libraryVersion(libraryVersion)
                 .compressSnapshots(compressSnapshots)
                 .servesClients(true)
-                .commandBytesMax(KvStore.COMMAND_BYTES_MAX)
+                .commandBytesMax(KvCommand.COMMAND_BYTES_MAX)
                 .build();
     }
 }

@@ -205,7 +205,7 @@ final class Pipeline {
             return 0;
         }
         long longest = Math.max(backend.longestValueBytes().getAsLong(), writtenBytesMax) + appendedBytes;
-        return Reply.FRAMING_BYTES + values * (Reply.FRAMING_BYTES + Math.min(longest, KvStore.COMMAND_BYTES_MAX));
+        return Reply.FRAMING_BYTES + values * (Reply.FRAMING_BYTES + Math.min(longest, KvCommand.COMMAND_BYTES_MAX));
     }
 
     /** Queues for memory only if the answer is known to need it. */

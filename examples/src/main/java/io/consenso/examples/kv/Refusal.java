@@ -25,10 +25,6 @@ final class Refusal extends Exception {
         return new Refusal("ERR value is not an integer or out of range");
     }
 
-    static Refusal unknownSubcommand(Request request) {
-        return new Refusal("ERR unknown subcommand '" + request.text(1) + "'. Try " + request.name() + " HELP.");
-    }
-
     /** Returns an error whose message may contain any text. */
     static Refusal of(IllegalArgumentException cause) {
         return new Refusal(Reply.foreignError("ERR", ForeignText.reason(cause)).text());

@@ -61,4 +61,8 @@ record Request(List<Bytes> words) {
         int zero = text.indexOf(0);
         return zero < 0 ? text : text.substring(0, zero);
     }
+
+    Refusal unknownSubcommand() {
+        return new Refusal("ERR unknown subcommand '" + text(1) + "'. Try " + name() + " HELP.");
+    }
 }

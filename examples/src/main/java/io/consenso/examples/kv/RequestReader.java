@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * it, before it stores any data.
  */
 final class RequestReader {
-    static final int WORDS_MAX = 128 << 10;
     static final int LINE_BYTES_MAX = 64 << 10;
 
     /** The objects around a word. */
@@ -162,7 +161,7 @@ final class RequestReader {
 
     private void beginArray() throws ProtocolViolation {
         Long count = announced();
-        if (count == null || count > WORDS_MAX) {
+        if (count == null || count > KvCommand.WORDS_MAX) {
             throw new ProtocolViolation("invalid multibulk length");
         }
         wordsMissing = (int) Math.max(0, count);

@@ -43,7 +43,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final ReadyConnections connections;
     private final ClientMemory.Account account;
-    private final RequestReader reader = new RequestReader(KvStore.VALUE_BYTES_MAX, this::takeForRequest);
+    private final RequestReader reader = new RequestReader(KvCommand.VALUE_BYTES_MAX, this::takeForRequest);
     private final RespWriter writer;
     private final Pipeline pipeline;
 

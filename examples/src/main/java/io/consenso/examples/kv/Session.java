@@ -127,7 +127,7 @@ final class Session {
                 requireSubcommand(request, 4);
                 return setInfo(request);
             }
-            default -> throw Refusal.unknownSubcommand(request);
+            default -> throw request.unknownSubcommand();
         }
     }
 
@@ -170,7 +170,7 @@ final class Session {
                 yield new Reply.Int(Verb.values().length);
             }
             case "DOCS" -> new Reply.Pairs(List.of());
-            default -> throw Refusal.unknownSubcommand(request);
+            default -> throw request.unknownSubcommand();
         };
     }
 

@@ -50,7 +50,7 @@ class ClientLimitsTest {
             "a",
             (command, version) -> submit(() -> apply(command)),
             (query, mode) -> submit(() -> store.query(query)),
-            store::longestValueBytes,
+            () -> FakeReplica.longestValueBytes(store),
             Runnable::run,
             null,
             null,

@@ -29,11 +29,16 @@ final class FakeReplica implements AutoCloseable {
     private volatile long index;
 
     FakeReplica() {
-        this(KvStore.VERSION);
+        this(KvCommand.VERSION);
     }
 
     FakeReplica(int version) {
         store.versionRaised(version);
+    }
+
+    /** Serves the tests in other packages that apply the commands themselves. */
+    static long longestValueBytes(KvStore store) {
+        return store.longestValueBytes();
     }
 
     Backend backend() {

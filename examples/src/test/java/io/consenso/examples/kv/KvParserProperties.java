@@ -220,7 +220,7 @@ class KvParserProperties {
 
     private static KvStore filled() {
         KvStore store = new KvStore();
-        store.versionRaised(KvStore.VERSION);
+        store.versionRaised(KvCommand.VERSION);
         Stream.of(
                         new KvCommand(Op.MSET, bytes("k"), bytes("v"), Bytes.EMPTY, bytes("1")),
                         new KvCommand(Op.EXPIRE, Bytes.EMPTY, Bytes.ofLong(100)),

@@ -155,9 +155,9 @@ class KvStoreTest {
 
     @Test
     void appendRefusesToBuildMoreThanTheLimit() {
-        run(Op.APPEND, "k", Bytes.wrap(new byte[KvStore.VALUE_BYTES_MAX]));
+        run(Op.APPEND, "k", Bytes.wrap(new byte[KvCommand.VALUE_BYTES_MAX]));
         assertThat(run(Op.APPEND, "k", "x")).isInstanceOf(Reply.Failure.class);
-        assertThat(run(Op.STRLEN, "k")).isEqualTo(integer(KvStore.VALUE_BYTES_MAX));
+        assertThat(run(Op.STRLEN, "k")).isEqualTo(integer(KvCommand.VALUE_BYTES_MAX));
     }
 
     @Test

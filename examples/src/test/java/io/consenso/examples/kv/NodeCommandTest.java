@@ -66,7 +66,7 @@ class NodeCommandTest {
         assertThat(settings.maxMemory()).hasValue(1 << 30);
         assertThat(settings.node().memoryBytesMax()).isEqualTo(64 << 20);
         assertThat(settings.node().connectionsMax()).isEqualTo(200);
-        assertThat(settings.replica().version()).isEqualTo(KvStore.VERSION);
+        assertThat(settings.replica().version()).isEqualTo(KvCommand.VERSION);
         assertThat(settings("--library-version=2").replica().version()).isEqualTo(1);
     }
 

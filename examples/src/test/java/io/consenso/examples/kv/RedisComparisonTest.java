@@ -72,7 +72,7 @@ class RedisComparisonTest {
                 directory.resolve("kv"),
                 Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT),
                 ReadMode.LINEARIZABLE,
-                ReplicaOptions.builder().version(KvStore.VERSION).build(),
+                ReplicaOptions.builder().version(KvCommand.VERSION).build(),
                 KvNode.storage().fsync(false).build(),
                 List.of(),
                 List.of(),

@@ -26,7 +26,7 @@ class RedisRulesTest {
 
     @BeforeEach
     void start() throws IOException {
-        start(KvStore.VERSION);
+        start(KvCommand.VERSION);
     }
 
     private void start(int version) throws IOException {

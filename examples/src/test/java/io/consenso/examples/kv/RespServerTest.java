@@ -293,7 +293,7 @@ class RespServerTest {
         assertThat(raw("PING\r\n*2\r\n$3\r\nGET\r\n$536870912\r\n"))
                 .isEqualTo("+PONG\r\n-ERR Protocol error: invalid bulk length\r\n");
         assertThat(raw("*200000\r\n")).isEqualTo("-ERR Protocol error: invalid multibulk length\r\n");
-        String half = "$" + KvStore.VALUE_BYTES_MAX + "\r\n" + "x".repeat(KvStore.VALUE_BYTES_MAX) + "\r\n";
+        String half = "$" + KvCommand.VALUE_BYTES_MAX + "\r\n" + "x".repeat(KvCommand.VALUE_BYTES_MAX) + "\r\n";
         assertThat(raw("*2\r\n" + half + "$9\r\n")).startsWith("-ERR Protocol error: request longer than ");
     }
 
