@@ -5,9 +5,20 @@ package io.consenso.examples.kv;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
-import io.consenso.examples.kv.KvCommand.ExpireIf;
-import io.consenso.examples.kv.KvCommand.Op;
-import io.consenso.examples.kv.KvCommand.SetMode;
+import io.consenso.examples.kv.internal.store.ContentDigest;
+import io.consenso.examples.kv.internal.store.Decimal;
+import io.consenso.examples.kv.internal.store.Expiries;
+import io.consenso.examples.kv.internal.store.Glob;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.examples.kv.internal.store.KvCommand.ExpireIf;
+import io.consenso.examples.kv.internal.store.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.KvCommand.SetMode;
+import io.consenso.examples.kv.internal.store.LongestValue;
+import io.consenso.examples.kv.internal.store.MemoryLimit;
+import io.consenso.examples.kv.internal.store.Refusal;
+import io.consenso.examples.kv.internal.store.Reply;
+import io.consenso.examples.kv.internal.store.SnapshotMap;
+import io.consenso.examples.kv.internal.store.Usage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -39,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvStore implements StateMachine {
     /** The longest answer to a query. It may depend on the heap, because a query changes nothing. */
-    static final long ANSWER_BYTES_MAX =
-            Math.max(KvCommand.COMMAND_BYTES_MAX, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
+    static final long ANSWER_BYTES_MAX = Math.max(
+            KvCommand.COMMAND_BYTES_MAX, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
 
     private static final int SNAPSHOT_FORMAT = 1;
     private static final int FORMAT_WITH_EXPIRIES = 2;

@@ -4,7 +4,9 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.consenso.Role;
-import io.consenso.examples.kv.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.examples.kv.internal.store.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.MemoryLimit;
 import io.consenso.runtime.Replica;
 import java.util.Optional;
 import java.util.OptionalLong;

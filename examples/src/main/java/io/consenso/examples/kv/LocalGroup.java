@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.consenso.examples.Protocol;
 import io.consenso.examples.internal.Launcher;
+import io.consenso.examples.kv.internal.server.Verb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.consenso.examples.AutopilotFlags;
 import io.consenso.examples.HostPort;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
+import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.runtime.NodeOptions;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;

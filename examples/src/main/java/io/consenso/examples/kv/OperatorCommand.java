@@ -4,6 +4,7 @@ package io.consenso.examples.kv;
 
 import io.consenso.ForeignText;
 import io.consenso.cli.MemberText;
+import io.consenso.examples.kv.internal.server.Verb;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Sends a Redis command of {@link Administration} to the client port of a node. */
+/** Sends a Redis command of {@code Administration} to the client port of a node. */
 @NullUnmarked // picocli fills the fields
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 abstract class OperatorCommand implements Callable<Integer> {

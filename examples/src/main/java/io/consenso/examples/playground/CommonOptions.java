@@ -3,6 +3,12 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.examples.playground.internal.run.Faults;
+import io.consenso.examples.playground.internal.run.Names;
+import io.consenso.examples.playground.internal.run.PeerMoment;
+import io.consenso.examples.playground.internal.run.Play;
+import io.consenso.examples.playground.internal.run.PlayRunner;
+import io.consenso.examples.playground.internal.run.Timing;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -3,6 +3,11 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.examples.playground.internal.algorithm.ElectionKind;
+import io.consenso.examples.playground.internal.algorithm.ElectionPlay;
+import io.consenso.examples.playground.internal.run.Names;
+import io.consenso.examples.playground.internal.run.PeerMoment;
+import io.consenso.examples.playground.internal.run.Play;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Option;

@@ -3,6 +3,13 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.examples.playground.internal.algorithm.MutexKind;
+import io.consenso.examples.playground.internal.algorithm.MutexLoad;
+import io.consenso.examples.playground.internal.algorithm.MutexPlay;
+import io.consenso.examples.playground.internal.run.Names;
+import io.consenso.examples.playground.internal.run.PeerMoment;
+import io.consenso.examples.playground.internal.run.Play;
+import io.consenso.examples.playground.internal.run.Timing;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

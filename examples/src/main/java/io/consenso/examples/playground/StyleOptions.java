@@ -3,6 +3,9 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.examples.playground.internal.run.Play;
+import io.consenso.examples.playground.internal.style.ReplicationStyle;
+import io.consenso.examples.playground.internal.style.StylePlay;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Mixin;

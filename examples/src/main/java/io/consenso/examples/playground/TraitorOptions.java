@@ -3,6 +3,7 @@
 package io.consenso.examples.playground;
 
 import io.consenso.PeerId;
+import io.consenso.examples.playground.internal.run.Names;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Option;

@@ -11,6 +11,8 @@ import io.consenso.ReadMode;
 import io.consenso.Role;
 import io.consenso.Status;
 import io.consenso.Version;
+import io.consenso.examples.kv.internal.server.Backend;
+import io.consenso.examples.kv.internal.store.KvCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A store without a cluster. One thread applies the commands, as in a replica. */
-final class FakeReplica implements AutoCloseable {
+public final class FakeReplica implements AutoCloseable {
     private final KvStore store = new KvStore();
     private final ExecutorService lane = Executors.newSingleThreadExecutor();
     private volatile boolean isSlow;
@@ -28,20 +30,20 @@ final class FakeReplica implements AutoCloseable {
     private volatile @Nullable ConsensusException failure;
     private volatile long index;
 
-    FakeReplica() {
+    public FakeReplica() {
         this(KvCommand.VERSION);
     }
 
-    FakeReplica(int version) {
+    public FakeReplica(int version) {
         store.versionRaised(version);
     }
 
     /** Serves the tests in other packages that apply the commands themselves. */
-    static long longestValueBytes(KvStore store) {
+    public static long longestValueBytes(KvStore store) {
         return store.longestValueBytes();
     }
 
-    Backend backend() {
+    public Backend backend() {
         return new Backend(
                 "a",
                 this::propose,
@@ -65,21 +67,21 @@ final class FakeReplica implements AutoCloseable {
     }
 
     /** Delays the answers, so that many requests are in progress. */
-    void delayAnswers(boolean slow) {
+    public void delayAnswers(boolean slow) {
         isSlow = slow;
     }
 
     /** Answers a query after all waiting commands: with the latest state that a replica may use. */
-    void answerQueriesLate() {
+    public void answerQueriesLate() {
         holdsQueries = true;
     }
 
-    void failWith(ConsensusException exception) {
+    public void failWith(ConsensusException exception) {
         failure = exception;
     }
 
     /** Returns the number of commands in the log. */
-    long commands() {
+    public long commands() {
         return index;
     }
 

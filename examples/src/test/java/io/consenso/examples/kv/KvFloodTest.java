@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.kv;
 
-import static io.consenso.examples.kv.RespClient.bulk;
-import static io.consenso.examples.kv.RespClient.request;
+import static io.consenso.examples.kv.internal.server.RespClient.bulk;
+import static io.consenso.examples.kv.internal.server.RespClient.request;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.examples.LocalCluster;
 import io.consenso.examples.LocalProcess;
+import io.consenso.examples.kv.internal.server.RespClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -4,7 +4,8 @@ package io.consenso.examples.kv;
 
 import io.consenso.Bytes;
 import io.consenso.StateMachine;
-import io.consenso.examples.kv.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.testkit.StateMachineContract;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;

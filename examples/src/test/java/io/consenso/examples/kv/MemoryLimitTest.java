@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.examples.kv.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import io.consenso.examples.kv.internal.store.KvCommand.Op;
+import io.consenso.examples.kv.internal.store.Reply;
+import io.consenso.examples.kv.internal.store.Usage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.cli.Arguments;
 import io.consenso.examples.AutopilotFlags;
+import io.consenso.examples.kv.internal.store.KvCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

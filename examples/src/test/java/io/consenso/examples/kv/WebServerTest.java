@@ -5,6 +5,7 @@ package io.consenso.examples.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.examples.LocalCluster;
+import io.consenso.examples.kv.internal.server.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,0 +1,154 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv.internal.server;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.consenso.ReadMode;
+import io.consenso.examples.HostPort;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A server for Redis clients. */
+@SuppressWarnings("FutureReturnValueIgnored") // event loops end by themselves, and a refused client needs nothing more
+public final class RespServer implements Closeable {
+    /** The most sockets that are open only to be refused. */
+    static final int REFUSED_MAX = 16;
+
+    /** A paused connection keeps one buffer of this size. */
+    private static final int READ_BYTES = 8 << 10;
+
+    private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
+
+    private final RespConnection.Shared shared;
+    private final MultiThreadIoEventLoopGroup loops;
+    private final Map<EventLoop, ReadyConnections> ready = new ConcurrentHashMap<>();
+    private final Map<RespConnection, EventLoop> connections = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong();
+    private final Channel channel;
+
+    private RespServer(InetSocketAddress address, RespConnection.Shared shared) throws IOException {
+        this.shared = shared;
+        // Epoll is not faster here, and it fails if the client half-closes a channel whose reading is paused.
+        int threads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+        loops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
+        var bound = new ServerBootstrap()
+                .group(loops)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, 1024)
+                .handler(new SocketLimit(shared.clients().connectionsMax() + REFUSED_MAX))
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel client) {
+                        serve(client);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            throw new IOException("cannot listen on " + HostPort.show(address) + ": "
+                    + bound.cause().getMessage());
+        }
+        channel = bound.channel();
+        long period = RespConnection.CHECK_MILLIS;
+        loops.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Starts a server.
+     *
+     * @param reads the mode of GET and the other reads
+     * @throws IOException if the address is not available
+     */
+    public static RespServer bind(InetSocketAddress address, Backend backend, ReadMode reads, ClientMemory clients)
+            throws IOException {
+        return new RespServer(address, new RespConnection.Shared(backend, reads, clients));
+    }
+
+    private void serve(SocketChannel client) {
+        Optional<ClientMemory.Account> account = shared.clients().open();
+        if (account.isEmpty()) {
+            RareWarning.TOO_MANY.log(client);
+            client.writeAndFlush(Unpooled.wrappedBuffer(TOO_MANY)).addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
+        client.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(32));
+        RespConnection connection = new RespConnection(
+                client,
+                shared,
+                new Session(lastId.incrementAndGet()),
+                account.get(),
+                ready.computeIfAbsent(
+                        client.eventLoop(),
+                        loop -> new ReadyConnections(loop, shared.backend().batch())));
+        connections.put(connection, client.eventLoop());
+        client.closeFuture().addListener(closed -> connections.remove(connection));
+        client.pipeline().addLast(connection);
+    }
+
+    private void check() {
+        if (shared.clients().pollShortage()) {
+            connections.forEach((connection, loop) -> loop.execute(connection::check));
+        }
+    }
+
+    int port() {
+        return ((InetSocketAddress) channel.localAddress()).getPort();
+    }
+
+    /** Closes the server and all connections. It does not wait for requests in progress. */
+    @Override
+    public void close() {
+        channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
+
+    /** Stops accepting while too many sockets are open, because other event loops may be slow to refuse them. */
+    private static final class SocketLimit extends ChannelInboundHandlerAdapter {
+        private final int socketsMax;
+        private int sockets;
+
+        SocketLimit(int socketsMax) {
+            this.socketsMax = socketsMax;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object client) {
+            count(context, 1);
+            context.fireChannelRead(client);
+            ((Channel) client).closeFuture().addListener(closed -> {
+                if (!context.executor().isShuttingDown()) {
+                    context.executor().execute(() -> count(context, -1));
+                }
+            });
+        }
+
+        private void count(ChannelHandlerContext context, int change) {
+            sockets += change;
+            context.channel().config().setAutoRead(sockets < socketsMax);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv.internal.server;
+
+import io.consenso.Bytes;
+import io.consenso.examples.kv.internal.store.Decimal;
+import io.consenso.examples.kv.internal.store.Refusal;
+import io.consenso.examples.kv.internal.store.Reply;
+import java.util.List;
+import java.util.Locale;
+
+/** The state of one connection. It answers the requests that do not need the replica. */
+final class Session {
+    /** The version of Redis that clients see. They select their features by it. */
+    static final String REDIS_VERSION = "7.2.0";
+
+    private static final int NAME_BYTES_MAX = 1_024;
+    private static final Reply COMMANDS = Verb.list();
+
+    private final long id;
+    private Bytes name = Bytes.EMPTY;
+    private long protocol = 2;
+
+    Session(long id) {
+        this.id = id;
+    }
+
+    boolean isResp3() {
+        return protocol == 3;
+    }
+
+    Reply answer(Verb verb, Request request) throws Refusal {
+        return switch (verb) {
+            case PING -> ping(request);
+            case ECHO -> new Reply.Bulk(request.word(1));
+            case QUIT -> Reply.Status.OK;
+            case SELECT -> select(request.word(1));
+            case HELLO -> hello(request);
+            case CLIENT -> client(request);
+            case COMMAND -> command(request);
+            default -> throw new IllegalArgumentException(verb + " is not answered by the connection");
+        };
+    }
+
+    private static Reply ping(Request request) throws Refusal {
+        if (request.size() > 2) {
+            throw Refusal.arity("ping");
+        }
+        return request.size() == 1 ? new Reply.Status("PONG") : new Reply.Bulk(request.word(1));
+    }
+
+    private static Reply select(Bytes database) throws Refusal {
+        Long number = Decimal.parse(database);
+        if (number == null) {
+            throw Refusal.notAnInteger();
+        }
+        if (number != number.intValue()) {
+            throw new Refusal(
+                    "ERR value is out of range, value must between " + Integer.MIN_VALUE + " and " + Integer.MAX_VALUE);
+        }
+        if (number != 0) {
+            throw new Refusal("ERR DB index is out of range");
+        }
+        return Reply.Status.OK;
+    }
+
+    private Reply hello(Request request) throws Refusal {
+        Long version = request.size() > 1 ? Decimal.parse(request.word(1)) : Long.valueOf(protocol);
+        if (version == null) {
+            throw new Refusal("ERR Protocol version is not an integer or out of range");
+        }
+        if (version != 2 && version != 3) {
+            throw new Refusal("NOPROTO unsupported protocol version");
+        }
+        greet(request);
+        protocol = version;
+        return new Reply.Pairs(List.of(
+                Reply.bulk("server"),
+                Reply.bulk("redis"),
+                Reply.bulk("version"),
+                Reply.bulk(REDIS_VERSION),
+                Reply.bulk("proto"),
+                new Reply.Int(protocol),
+                Reply.bulk("id"),
+                new Reply.Int(id),
+                Reply.bulk("mode"),
+                Reply.bulk("standalone"),
+                Reply.bulk("role"),
+                Reply.bulk("master"),
+                Reply.bulk("modules"),
+                new Reply.Array(List.of())));
+    }
+
+    /** Applies the options of HELLO. The only user is "default", with any password. */
+    private void greet(Request request) throws Refusal {
+        Bytes wanted = name;
+        boolean isKnownUser = true;
+        for (int i = 2; i < request.size(); i++) {
+            if (request.option(i).equals("AUTH") && i + 2 < request.size()) {
+                isKnownUser = request.word(i + 1).equals(Bytes.ofUtf8("default"));
+                i += 2;
+            } else if (request.option(i).equals("SETNAME") && i + 1 < request.size()) {
+                wanted = validName(request.word(++i));
+            } else {
+                throw new Refusal("ERR Syntax error in HELLO option '" + request.text(i) + "'");
+            }
+        }
+        if (!isKnownUser) {
+            throw new Refusal("WRONGPASS invalid username-password pair or user is disabled.");
+        }
+        name = wanted;
+    }
+
+    private Reply client(Request request) throws Refusal {
+        switch (request.upper(1)) {
+            case "ID" -> {
+                requireSubcommand(request, 2);
+                return new Reply.Int(id);
+            }
+            case "GETNAME" -> {
+                requireSubcommand(request, 2);
+                return name.isEmpty() ? Reply.Nil.NIL : new Reply.Bulk(name);
+            }
+            case "SETNAME" -> {
+                requireSubcommand(request, 3);
+                name = validName(request.word(2));
+                return Reply.Status.OK;
+            }
+            case "SETINFO" -> {
+                requireSubcommand(request, 4);
+                return setInfo(request);
+            }
+            default -> throw request.unknownSubcommand();
+        }
+    }
+
+    private static Bytes validName(Bytes wanted) throws Refusal {
+        requireVisible(wanted, "Client names");
+        if (wanted.length() > NAME_BYTES_MAX) {
+            throw new Refusal("ERR Client names cannot be longer than " + NAME_BYTES_MAX + " bytes.");
+        }
+        return wanted;
+    }
+
+    private static void requireVisible(Bytes text, String what) throws Refusal {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.get(i) < '!' || text.get(i) > '~') {
+                throw new Refusal("ERR " + what + " cannot contain spaces, newlines or special characters.");
+            }
+        }
+    }
+
+    private static Reply setInfo(Request request) throws Refusal {
+        if (!List.of("LIB-NAME", "LIB-VER").contains(request.option(2))) {
+            throw new Refusal("ERR Unrecognized option '" + request.text(2) + "'");
+        }
+        Bytes value = request.word(3);
+        int end = 0;
+        while (end < value.length() && value.get(end) != 0) {
+            end++;
+        }
+        requireVisible(value.slice(0, end), request.text(2));
+        return Reply.Status.OK;
+    }
+
+    private static Reply command(Request request) throws Refusal {
+        if (request.size() == 1) {
+            return COMMANDS;
+        }
+        return switch (request.upper(1)) {
+            case "COUNT" -> {
+                requireSubcommand(request, 2);
+                yield new Reply.Int(Verb.values().length);
+            }
+            case "DOCS" -> new Reply.Pairs(List.of());
+            default -> throw request.unknownSubcommand();
+        };
+    }
+
+    private static void requireSubcommand(Request request, int words) throws Refusal {
+        if (request.size() != words) {
+            throw Refusal.arity((request.name() + "|" + request.upper(1)).toLowerCase(Locale.ROOT));
+        }
+    }
+}

@@ -1,0 +1,149 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.examples.kv.internal.server;
+
+import static io.consenso.examples.kv.internal.server.RespClient.bulk;
+import static io.consenso.examples.kv.internal.server.RespClient.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.ConsensusException;
+import io.consenso.ReadMode;
+import io.consenso.examples.kv.FakeReplica;
+import io.consenso.examples.kv.internal.store.KvCommand;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the details of Redis without a Redis server; see also {@code RedisComparisonTest}. */
+class RedisRulesTest {
+    private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
+
+    private FakeReplica replica;
+    private RespServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        start(KvCommand.VERSION);
+    }
+
+    private void start(int version) throws IOException {
+        replica = new FakeReplica(version);
+        server = RespServer.bind(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                replica.backend(),
+                ReadMode.LINEARIZABLE,
+                ClientMemory.ofHeap(100));
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+        replica.close();
+    }
+
+    private String raw(String text) throws IOException {
+        return RespClient.exchange(server.port(), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST / HTTP/1.1", "post", "GET /x HTTP/1.1", "PUT / HTTP/1.0", "Host: localhost:6379"})
+    void httpClosesTheConnectionBeforeItsBodyRuns(String line) throws IOException {
+        assertThat(raw(line + "\r\nContent-Type: text/plain\r\n\r\nSET k v\r\n"))
+                .isEmpty();
+        assertThat(replica.commands()).isZero();
+    }
+
+    @Test
+    void aValueMayLookLikeHttp() throws IOException {
+        assertThat(raw("SET /x HTTP/1.1\nSET post host:\n")).isEqualTo("+OK\r\n+OK\r\n");
+    }
+
+    @Test
+    void linesEndWithALineFeedAndHoldAnyBytes() throws IOException {
+        assertThat(raw("PING\nECHO \u00ff\u00fe\nECHO a\fb\n"))
+                .isEqualTo("+PONG\r\n" + bulk("\u00ff\u00fe") + bulk("a\fb"));
+        assertThat(raw("+PING\r\n")).startsWith("-ERR unknown command '+PING'");
+        assertThat(raw("*-5\r\n*0\r\n*1\r\n$4\r\nPINGxx")).isEqualTo("+PONG\r\n");
+        assertThat(raw("*1\r\n:4\r\n")).isEqualTo("-ERR Protocol error: expected '$', got ':'\r\n");
+        assertThat(raw("*01\r\n")).isEqualTo("-ERR Protocol error: invalid multibulk length\r\n");
+        assertThat(raw("x".repeat(RequestReader.LINE_BYTES_MAX + 1)))
+                .isEqualTo("-ERR Protocol error: too big inline request\r\n");
+    }
+
+    @Test
+    void errorsRepeatTheBytesOfTheClientOnOneLine() throws IOException {
+        assertThat(raw(request("\u00c5\u00bfet", "a\r\n+OK", "b\0c")))
+                .isEqualTo("-ERR unknown command '\u00c5\u00bfet', with args beginning with: 'a  +OK' 'b' \r\n");
+        assertThat(raw(request("x", "a".repeat(100), "b".repeat(100), "c"))).endsWith(" '" + "b".repeat(25) + "' \r\n");
+        assertThat(raw(request("CLIENT", "x".repeat(9_000)))).hasSizeLessThan(200);
+    }
+
+    @Test
+    void textOfOthersIsEscaped() throws IOException {
+        replica.failWith(new ConsensusException.Halted("a\r\n+OK\u001b[2J\u00e9"));
+        assertThat(raw("GET k\n")).isEqualTo("-CLUSTERDOWN a\\r\\n+OK\\u001b[2J\u00c3\u00a9\r\n");
+        assertThat(raw("INFO\n")).contains("fault:java.lang.Error: a\\r\\nrole:forged\r\n");
+    }
+
+    @Test
+    void timesToLive() throws IOException {
+        assertThat(raw("SET k v EX x EX 20\nTTL k\nSET k v EX x NO\n"))
+                .isEqualTo("+OK\r\n:20\r\n-ERR syntax error\r\n");
+        assertThat(raw("EXPIRE k -9223372036854776\n")).isEqualTo("-ERR invalid expire time in 'expire' command\r\n");
+        assertThat(
+                        raw(
+                                "EXPIRE k 30 NX\nEXPIRE k 10 GT\nEXPIRE k 10 xx lt\nTTL k\nPERSIST k\nEXPIRE k 9 GT\nEXPIRE k 9 LT\n"))
+                .isEqualTo(":0\r\n:0\r\n:1\r\n:10\r\n:1\r\n:0\r\n:1\r\n");
+        assertThat(raw("EXPIRE k 1 GT LT\n")).startsWith("-ERR GT and LT options");
+        assertThat(raw("EXPIRE k 1 SOON\n")).isEqualTo("-ERR Unsupported option SOON\r\n");
+        assertThat(raw("PEXPIRE k 8000000000000000000\nPTTL k\n")).isEqualTo(":1\r\n:8000000000000000000\r\n");
+        assertThat(raw("COMMAND\n")).contains("$3\r\nttl\r\n:2\r\n*2\r\n+readonly\r\n");
+    }
+
+    @Test
+    void patternsAndCursors() throws IOException {
+        raw("MSET '' 1 b 1\n");
+        assertThat(raw("KEYS **\nKEYS [\\a-c]\n")).isEqualTo("*1\r\n" + bulk("b") + "*0\r\n");
+        assertThat(raw("SCAN +00 MATCH b\n")).isEqualTo("*2\r\n" + bulk("0") + "*1\r\n" + bulk("b"));
+        assertThat(raw("SCAN 0 COUNT 0 COUNT 1\n")).isEqualTo("-ERR syntax error\r\n");
+        assertThat(raw("FLUSHDB async\nDBSIZE\n")).isEqualTo("+OK\r\n:0\r\n");
+    }
+
+    @Test
+    void aSlowPatternIsRefused() throws IOException {
+        assertThat(raw(request("SET", "a".repeat(100_000), "") + request("KEYS", "*" + "a".repeat(50_000) + "b")))
+                .isEqualTo("+OK\r\n-ERR the pattern takes too long to match\r\n");
+    }
+
+    @Test
+    void configFindsPatternsAndSetsTheLimit() throws IOException {
+        assertThat(raw("CONFIG GET APPENDonl*\n")).isEqualTo("*2\r\n" + bulk("appendonly") + bulk("yes"));
+        assertThat(raw("CONFIG SET maxmemory 2mb\nCONFIG GET MaxMemory\n"))
+                .isEqualTo("+OK\r\n*2\r\n" + bulk("MaxMemory") + bulk("2097152"));
+        assertThat(raw("CONFIG SET maxmemory 128MiB\nSET k v EX 9\nINFO\n"))
+                .contains("used_memory:352\r\nmaxmemory:134217728\r\n", "db0:keys=1,expires=1,");
+        assertThat(raw("CONFIG SET maxmemory -1\n")).endsWith("argument must be a memory value\r\n");
+        assertThat(raw("HELLO 3\nINFO keyspace\n")).contains("\r\ntxt:# Keyspace\r\n");
+    }
+
+    @Test
+    void aFullStoreRefusesWritesUntilKeysAreDeleted() throws IOException {
+        assertThat(raw("CONFIG SET maxmemory 200\nSET a 1\nSET b 2\nSET c 3\nINCR a\nGET b\nDEL b\nINCR a\n"))
+                .isEqualTo("+OK\r\n+OK\r\n+OK\r\n" + OOM + OOM + bulk("2") + ":1\r\n:2\r\n");
+    }
+
+    @Test
+    void aGroupOfVersionOneLogsNoNewCommand() throws IOException {
+        stop();
+        start(1);
+        assertThat(raw("CONFIG SET maxmemory 1\nEXPIRE k 1 NX\n")).isEqualTo("-ERR needs version 2\r\n".repeat(2));
+        assertThat(replica.commands()).isZero();
+        assertThat(raw("SET k v\nCONFIG GET maxmemory\nFLUSHDB\n")).endsWith(bulk("0") + "+OK\r\n");
+        assertThat(replica.commands()).isEqualTo(2);
+    }
+}
