@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 final class Counter extends SimpleStateMachine<Long, Long> {
+    static final String MEMBERS = "a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003";
     private long value;
 
     Counter() { super(Codec.LONG, Codec.LONG); }
@@ -24,19 +25,18 @@ final class Counter extends SimpleStateMachine<Long, Long> {
     @Override public void restore(InputStream in) throws IOException { value = Bytes.readFrom(in).toLong(); }
 
     public static void main(String[] args) throws Exception {
-        var members = WantedMembers.parse("a=127.0.0.1:7001, b=127.0.0.1:7002, c=127.0.0.1:7003");
-        var self = PeerId.of(args.length == 1 ? args[0] : "none");
-        if (!members.read().containsKey(self)) throw new IllegalArgumentException("pass one of " + members.read().keySet());
-        var own = URI.create("//" + members.read().get(self));
+        if (args.length != 1 || !args[0].matches("a|b|c")) throw new IllegalArgumentException("pass one of [a, b, c]");
+        var self = PeerId.of(args[0]);
+        var members = WantedMembers.parse(MEMBERS);
+        var own = URI.create("tcp://" + members.read().get(self));
         var address = InetSocketAddress.createUnresolved(own.getHost(), own.getPort());
         var storage = RocksStorage.at(Path.of("data/counter/raft", args[0]));
         var state = new Counter();
         try (var node = Node.start(NettyTransport.bind(self, Map.of(self, address)), storage);
                 var autopilot = Autopilot.start(node.replica("counter").engine(Raft.engine()).stateMachine(state), members)) {
             var counter = autopilot.replica().typed(state.schema());
-            var started = counter.query(); // waits 10 s for a leader, so 30 tries give the others five minutes to start
-            for (int i = 1; i < 30; i++) started = started.exceptionallyCompose(failure -> counter.query());
-            System.out.println(self + " counts " + started.thenCompose(count -> counter.propose(1L)).get());
+            for (int i = 0; i < 30; i++) counter.query().exceptionally(timeout -> 0L).get(); // waits up to 30 x 10 s for a leader
+            System.out.println(self + " counts " + counter.propose(1L).get());
             System.in.read(); // a member until Enter is pressed or the input ends
         }
     }

@@ -21,7 +21,6 @@ import java.time.Duration;
  */
 final class CounterNode {
     private static final String OLD_GROUP = "default";
-    private static final String PEERS = "a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003";
 
     private CounterNode() {}
 
@@ -37,7 +36,8 @@ final class CounterNode {
             return;
         }
         Counter state = new Counter();
-        try (var node = Node.start(NettyTransport.bind(self, Addresses.parsePeers(PEERS)), RocksStorage.at(directory));
+        var peers = Addresses.parsePeers(Counter.MEMBERS);
+        try (var node = Node.start(NettyTransport.bind(self, peers), RocksStorage.at(directory));
                 var replica = node.replica(isOld ? OLD_GROUP : "counter")
                         .engine(protocol.engine(Protocol.ELECTION_TIMEOUT))
                         .stateMachine(state)
