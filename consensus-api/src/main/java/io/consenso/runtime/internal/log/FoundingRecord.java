@@ -72,7 +72,10 @@ public record FoundingRecord(SortedMap<PeerId, Ids> storages, RecordStage stage)
         return encoded.build();
     }
 
-    /** Returns whether the storage that has this record will found no group with another one. */
+    /**
+     * Returns whether the storage that has this record helps to agree on no other one. It can still enter a group with
+     * another record: one that others have agreed on, or one for which members or founders of older builds vouch.
+     */
     public boolean isBound() {
         return stage == RecordStage.BOUND || isAgreed();
     }
