@@ -5,6 +5,7 @@ package io.consenso.cli;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.client.StateDigest;
+import io.consenso.runtime.internal.wire.CheckProblems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,8 +81,7 @@ record CheckResult(long index, List<Row> members, List<Divergences.Report> diver
     /** Returns whether no difference was found, and a member was busy with a snapshot. */
     boolean isWorthRepeating() {
         return exitCode() == Consenso.DEGRADED
-                && members.stream()
-                        .anyMatch(row -> Objects.toString(row.problem()).endsWith("try again"));
+                && members.stream().anyMatch(row -> CheckProblems.WRITING_SNAPSHOT.equals(row.problem()));
     }
 
     List<String> lines() {

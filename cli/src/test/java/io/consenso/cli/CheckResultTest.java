@@ -47,6 +47,15 @@ class CheckResultTest {
     }
 
     @Test
+    void onlyTheTextThatReleasedBuildsSendDuringASnapshotRepeatsTheCheck() {
+        StateDigest busy = new StateDigest(Optional.empty(), Optional.of("it was writing a snapshot; try again"));
+
+        assertThat(CheckResult.of(7, GROUP, Map.of(IDS.get(0), busy), List.of()).isWorthRepeating())
+                .isTrue();
+        assertThat(resultOf("xx-x").isWorthRepeating()).isFalse();
+    }
+
+    @Test
     void aMemberThatHasHaltedForItsResultsIsNamed() {
         CheckResult result = resultOf("xx-x", new Divergences.Report("c", 3, true, true, false, "a"));
 

@@ -6,6 +6,7 @@ import io.consenso.DiskState;
 import io.consenso.ForeignText;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.CheckProblems;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.spi.Host;
 import java.io.BufferedOutputStream;
@@ -201,9 +202,7 @@ public final class StateCheck {
             boolean isCanonical = view != null && view.call(state -> state.writeTo(out));
             if (!isCanonical && snapshot == null) {
                 finish(outcome.setProblem(
-                        hasStream
-                                ? "it was writing a snapshot; try again"
-                                : "its state machine has no StateView.writeTo"));
+                        hasStream ? CheckProblems.WRITING_SNAPSHOT : "its state machine has no StateView.writeTo"));
                 return;
             } else if (!isCanonical && snapshot != null) {
                 snapshot.writeTo(out);

@@ -8,6 +8,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.client.Admin;
 import io.consenso.client.StateDigest;
+import io.consenso.runtime.internal.wire.CheckProblems;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.trial.internal.check.Divergences;
 import java.util.List;
@@ -122,7 +123,7 @@ final class DigestChecks<S extends ReplicatedState> {
     }
 
     private static boolean isSkipped(StateDigest digest) {
-        return digest.problem().filter(problem -> problem.endsWith("try again")).isPresent();
+        return digest.problem().filter(CheckProblems.WRITING_SNAPSHOT::equals).isPresent();
     }
 
     private StateDigest result(PeerId peer, long checked) {
