@@ -265,10 +265,13 @@ final class Group {
     }
 
     /**
-     * Returns whether a damaged replica is the only one with data, or a founder with an empty disk has met the restored
-     * group and refuses its voters.
+     * Returns whether the version rose while a replica of the older build was removed, a damaged replica is the only one
+     * with data, or a founder with an empty disk has met the restored group and refuses its voters.
      */
     boolean isExplained(PeerId halted, Throwable cause) {
+        if (String.valueOf(cause.getMessage()).contains("the group uses version")) {
+            return !history().events().membersAtRaise().contains(halted);
+        }
         if (damaged.contains(halted) && String.valueOf(cause.getMessage()).contains("no other member can replace")) {
             return true;
         }

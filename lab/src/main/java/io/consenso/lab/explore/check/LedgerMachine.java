@@ -52,7 +52,7 @@ public class LedgerMachine implements StateMachine {
 
     @Override
     public void versionRaised(int version) {
-        history.events().once("version raised");
+        history.events().versionRaised();
     }
 
     @Override

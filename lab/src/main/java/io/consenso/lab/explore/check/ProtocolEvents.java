@@ -31,6 +31,7 @@ public final class ProtocolEvents {
     private final TreeSet<Long> noOps = new TreeSet<>();
     private final Set<Membership> uncommitted = new LinkedHashSet<>();
     private Membership committed;
+    private Optional<Membership> atRaise = Optional.empty();
     private long commitIndex;
     private boolean hasHadLeader;
 
@@ -42,6 +43,17 @@ public final class ProtocolEvents {
     /** Returns the newest membership that any replica has known to be committed. */
     public Membership committed() {
         return committed;
+    }
+
+    /** Records that a state machine has been told of the newer version. */
+    void versionRaised() {
+        atRaise = Optional.of(membersAtRaise());
+        once("version raised");
+    }
+
+    /** Returns the members when the version rose, or the committed ones until then. */
+    public Membership membersAtRaise() {
+        return atRaise.orElse(committed);
     }
 
     public boolean hasCommitted() {
