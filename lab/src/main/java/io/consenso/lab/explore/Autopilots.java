@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The autopilots of a script, with the list that each of them reads. Founding is switched off at the first commit. */
+/**
+ * The autopilots of a script, with the list that each of them reads. Founding is switched off at the first commit, or when
+ * the list of a formed group changes: the new list may have only empty processes.
+ */
 final class Autopilots {
     static final Duration INTERVAL = Duration.ofMillis(250);
 
@@ -48,12 +51,22 @@ final class Autopilots {
     private AutopilotOptions options(PeerId peer) {
         return AutopilotOptions.defaults()
                 .withInterval(INTERVAL)
-                .withMayFound(
-                        founders.contains(peer) && !group.history().events().hasCommitted());
+                .withMayFound(founders.contains(peer) && isFoundingOn());
+    }
+
+    private boolean isFoundingOn() {
+        boolean isChanged = lists.values().stream().anyMatch(list -> !list.equals(founders));
+        return !group.history().events().hasCommitted()
+                && !(isChanged && group.history().counted().isFormed());
     }
 
     void want(Nodes list, Nodes by) {
+        boolean wasOn = isFoundingOn();
         by.peers().forEach(peer -> lists.put(peer, list));
+        if (wasOn && !isFoundingOn()) {
+            // A process reads the option when it starts.
+            group.disks().emptied().peers().forEach(group::restart);
+        }
     }
 
     /** Returns whether the leader has committed exactly these members with their present disks, and has nothing to do. */
