@@ -57,14 +57,6 @@ public final class PeerStorages {
         return storageId != NONE && counted(name) == storageId;
     }
 
-    /**
-     * Returns whether this storage may speak under its name. One whose name is not a member has no vote anyway, but may
-     * be a leader that removes itself.
-     */
-    public boolean isHeeded(PeerId name, long storageId) {
-        return counts(name, storageId) || !isMember(name);
-    }
-
     /** Returns whether another storage counts under this name. */
     public boolean isOther(PeerId name, long storageId) {
         return counted(name) != NONE && !counts(name, storageId);

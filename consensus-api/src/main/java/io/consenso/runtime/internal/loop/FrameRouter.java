@@ -240,7 +240,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
     /** A storage that does not count may teach this replica, but the engine never sees its votes. */
     private void onEngineFrame(PeerId from, Envelope envelope, Bytes frame) throws MalformedFrameException {
         M message = codec.decode(envelope.content());
-        if (peers.isHeeded(from, envelope.storageId())) {
+        if (peers.counts(from, envelope.storageId()) || !peers.isMember(from)) {
             note(from, envelope, frame);
             onMessage(from, message);
             digests.onFrame(from, frame);

@@ -192,10 +192,10 @@ final class Operations {
         wishes.onGreeting(greeting, current.progress(), changes.isSubmitted());
     }
 
-    void onSuccession(PeerId from, Bytes content) throws MalformedFrameException {
+    void onSuccession(PeerId from, boolean isCounted, Bytes content) throws MalformedFrameException {
         Succession message = Headers.parse(content, Succession.parser()).header();
         if (current.progress().role() != Role.LEADER) {
-            search.receive(from, message);
+            search.receive(from, isCounted, message);
         } else if (message.getStep() == Succession.Step.OFFER) {
             commits.onOffer(message, current.get(), current.progress());
         }

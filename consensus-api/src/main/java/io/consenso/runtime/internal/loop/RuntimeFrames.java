@@ -79,11 +79,7 @@ final class RuntimeFrames {
                     digests.onReport(from, content);
                 }
             }
-            case SUCCESSION -> {
-                if (peers.isHeeded(from, envelope.storageId())) {
-                    operations.onSuccession(from, content);
-                }
-            }
+            case SUCCESSION -> operations.onSuccession(from, peers.counts(from, envelope.storageId()), content);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }

@@ -98,8 +98,11 @@ final class SuccessorSearch {
         hasFetched |= current.progress().fetch().isPresent();
     }
 
-    /** Handles a frame of the search of another leader. */
-    void receive(PeerId from, Succession message) {
+    /**
+     * Handles a frame of the search of another leader. As in an election, any storage may ask, because it may know newer
+     * members, but only one that counts gives support.
+     */
+    void receive(PeerId from, boolean isCounted, Succession message) {
         int order = message.getEpoch() == round.getEpoch()
                 ? Long.compare(message.getRound(), round.getRound())
                 : Long.compare(message.getEpoch(), round.getEpoch());
@@ -111,7 +114,7 @@ final class SuccessorSearch {
         if (message.getStep() == Step.REQUEST && !isLeader(from)) {
             asking.add(from);
             answer();
-        } else if (message.getStep() == Step.SUPPORT && !isNewer(message)) {
+        } else if (message.getStep() == Step.SUPPORT && isCounted && !isNewer(message)) {
             supporters.add(from);
             offer();
         } else if (message.getStep() == Step.OFFER && !isOffered) {
@@ -181,7 +184,8 @@ final class SuccessorSearch {
 
     private void offer() {
         Role role = current.progress().role();
-        boolean mayLead = role == Role.FOLLOWER || role == Role.CANDIDATE;
+        boolean mayLead = (role == Role.FOLLOWER || role == Role.CANDIDATE)
+                && log.stored().peers().isListed();
         if (!isOffered && mayLead && supporters.contains(self) && hasQuorum()) {
             noteOffer();
             Succession offer = round.toBuilder().setStep(Step.OFFER).build();

@@ -13,9 +13,9 @@ import java.util.Optional;
  * knows: every slot up to it is chosen, and the sender has its value or a snapshot of it.
  */
 public sealed interface Message {
-    /** Returns whether the receiver counts the senders of such messages. */
+    /** Returns whether the receiver counts the senders of such messages. A refusal only tells what is chosen. */
     default boolean countsInQuorum() {
-        return this instanceof PollReply
+        return (this instanceof PollReply reply && reply.granted())
                 || this instanceof Promise
                 || this instanceof Accepted
                 || this instanceof HeartbeatReply
