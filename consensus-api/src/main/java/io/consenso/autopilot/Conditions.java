@@ -45,6 +45,12 @@ record Conditions(Situation now, long settleNanos) {
         };
     }
 
+    /** As {@link #hasLostStorage}, but the members have not changed for some time. */
+    boolean hasLongLostStorage(PeerId peer) {
+        Answer answer = now.answers().get(peer);
+        return answer != null && hasLostStorage(peer) && answer.askedAtNanos() - now.membersSinceNanos() >= settleNanos;
+    }
+
     /** Before their first change, the members contain no storage ids. Then a founder is a member from the start. */
     private boolean hasOtherStorage(PeerId peer, Report report) {
         long known = now.members().member(peer).storageId();

@@ -160,6 +160,11 @@ final class Steering {
             return new Step.Change(
                     "stops the change to " + change.voters() + ", which have no healthy majority",
                     members.withoutChange());
+        } else if (!change.isDecided() && joining.isEmpty() && behind.stream().anyMatch(conditions::hasLongLostStorage)) {
+            // A removal waits only for a quorum. One of a fixed size can be more than a majority.
+            return new Step.Change(
+                    "stops the change to " + change.voters() + ": " + conditions.describe(behind),
+                    members.withoutChange());
         }
         return new Step.Wait("changes the voters to " + change.voters()
                 + (behind.isEmpty() ? "" : ": " + conditions.describe(behind)));

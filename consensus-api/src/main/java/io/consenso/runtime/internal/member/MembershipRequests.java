@@ -300,9 +300,15 @@ public final class MembershipRequests implements Duty {
         return awaited;
     }
 
-    /** Returns the voters that are silent, if the other ones could not decide alone. */
+    /**
+     * Returns the voters that are silent or have no vote yet, if the other ones could not decide alone. A late founder
+     * cannot get its vote during a change.
+     */
     private Set<PeerId> missingForMajority(Membership requested) {
         Set<PeerId> silent = versions.silent(requested.voters());
+        requested.voters().stream()
+                .filter(peer -> storageOf(peer) == FoundingRecord.NONE)
+                .forEach(silent::add);
         int needed = Math.max(engine.writeQuorum(requested), engine.electionQuorum(requested));
         return requested.voters().size() - silent.size() >= needed ? Set.of() : silent;
     }

@@ -129,6 +129,19 @@ class CountedStorageTest extends ReplicaTest {
         assertThat(cluster.await(ask(N3), SOON).toLong()).isEqualTo(2);
     }
 
+    /** No storage is named during a change, so the change would wait for ever. */
+    @Test
+    void aChangeThatNeedsALateFounderBeginsAfterTheLogNamesIt() {
+        formWithoutTheThird();
+        lead(N1);
+        var changed = cluster.changeMembership(N1, now -> now.without(N2));
+        run(10);
+        node(N3).start();
+
+        assertThat(cluster.await(changed, SOON).voters()).containsExactly(N1, N3);
+        propose(N3, "after");
+    }
+
     @Test
     void aLateFounderHasNoVoteUntilTheLogNamesIt() {
         for (int start = 0; start < 3; start++) {
