@@ -160,7 +160,9 @@ final class Steering {
             return new Step.Change(
                     "stops the change to " + change.voters() + ", which have no healthy majority",
                     members.withoutChange());
-        } else if (!change.isDecided() && joining.isEmpty() && behind.stream().anyMatch(conditions::hasLongLostStorage)) {
+        } else if (!change.isDecided()
+                && joining.isEmpty()
+                && behind.stream().anyMatch(conditions::hasLongLostStorage)) {
             // A removal waits only for a quorum. One of a fixed size can be more than a majority.
             return new Step.Change(
                     "stops the change to " + change.voters() + ": " + conditions.describe(behind),

@@ -57,7 +57,9 @@ public final class Smoke implements Callable<Integer> {
             description = "For how many seconds the name server does not answer; 20 by default.")
     private int hangSeconds;
 
-    @Option(names = "--short", description = "Runs each scenario with one engine, and leaves out the long ones unless named.")
+    @Option(
+            names = "--short",
+            description = "Runs each scenario with one engine, and leaves out the long ones unless named.")
     private boolean isShort;
 
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
