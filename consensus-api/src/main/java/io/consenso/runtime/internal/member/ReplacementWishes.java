@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +84,7 @@ public final class ReplacementWishes {
         if (progress.role() != Role.LEADER || (running != null && running.storageId == wish.storageId())) {
             return;
         } else if (isBeingAdded || (members.isVoter(peer) && !isBusy)) {
-            follow(peer, wish.storageId(), new StorageReplacement(changes, peer).begin(members));
+            attempt(peer, wish, () -> new StorageReplacement(changes, peer).begin(members));
         } else if (running == null) {
             warn(peer, isBusy ? "another change of the members is in progress" : "it is no voter; call replaceStorage");
         }
@@ -101,11 +102,18 @@ public final class ReplacementWishes {
                     .ifPresent(leader -> introductions.passWishOn(leader, peer, place));
             return;
         }
-        try {
+        attempt(peer, wish, () -> {
             String address = place.getAddress();
             Membership requested =
                     place.getWitness() ? members.withWitness(peer, address) : members.withVoter(peer, address);
-            follow(peer, wish.storageId(), changes.change(requested, Optional.empty(), false));
+            return changes.change(requested, Optional.empty(), false);
+        });
+    }
+
+    /** A wish comes from another process, so one that would lead to invalid members must not halt this replica. */
+    private void attempt(PeerId peer, Greeting wish, Supplier<CompletableFuture<Membership>> change) {
+        try {
+            follow(peer, wish.storageId(), change.get());
         } catch (IllegalArgumentException e) {
             warn(peer, String.valueOf(e.getMessage()));
         }

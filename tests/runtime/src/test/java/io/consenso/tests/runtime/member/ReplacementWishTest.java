@@ -49,6 +49,23 @@ class ReplacementWishTest extends ReplicaTest {
         assertThat(propose(leader, "with the witness")).isEqualTo(2);
     }
 
+    /** Without the voter, the witnesses would be a majority. */
+    @Test
+    void aWishThatTheMembersDoNotAllowWaitsAndHaltsNoLeader() {
+        prepare(4, 1);
+        PeerId leader = cluster.witnesses(N3, N4).start().awaitLeader(SOON);
+        propose(leader, "a");
+        PeerId lost = others(leader, N3, N4).get(0);
+
+        cluster.replaceDisk(lost);
+        run(5_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(propose(leader, "b")).isEqualTo(2);
+        cluster.await(cluster.changeMembership(leader, now -> now.without(N4)), SOON);
+        awaitReturn(lost);
+    }
+
     /** The only other holder of the command fails at each moment of the replacement. */
     @Test
     void theNewStorageNeverVotesWithoutTheAcknowledgedCommands() {
