@@ -104,6 +104,13 @@ final class TimerMutants {
                         "",
                         "StalledLeaderTest#staysWhileTheOthersHaveNoMemoryForEntries"),
                 mutant(
+                        "offer-only-to-voters",
+                        "A leader that removes itself gets the offer of a successor.",
+                        "SuccessorSearch",
+                        "leader().ifPresent(receivers::add);",
+                        "",
+                        "StalledLeaderTest#stepsDownIfItCannotCommitItsOwnRemoval"),
+                mutant(
                         "stalled-leader-preferred-at-once",
                         "A preferred leader that could not commit waits for its next turn.",
                         "SuccessorSearch",

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.paxos.Paxos;
 import io.consenso.paxos.PaxosOptions;
+import io.consenso.raft.Raft;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Account;
 import io.consenso.spi.MemoryBudget.Use;
@@ -85,6 +86,23 @@ class StalledLeaderTest extends ReplicaTest {
         simulation.network().cut(leader, others(leader).get(1));
         node(leader).disk().stall(FOR_EVER);
         assertReplaced(leader, others(leader).get(0));
+    }
+
+    /** In Raft, the others use the members without the leader before they are committed. */
+    @Test
+    void stepsDownIfItCannotCommitItsOwnRemoval() {
+        prepare(3, 1, Raft.engine());
+        PeerId leader = served(cluster.start().awaitLeader(SOON));
+        List<PeerId> others = others(leader);
+        delayMessages(5, 0);
+        var unused = cluster.changeMembership(leader, now -> now.without(leader));
+        runUntil(() -> !cluster.status(leader).membership().contains(leader));
+        lose(TracedEngine.labels(Raft.engine()), ACKNOWLEDGEMENTS, (from, to) -> to.equals(leader));
+        run(1_000);
+        assertThat(cluster.status(leader).role()).isEqualTo(Role.LEADER);
+        assertThat(others).noneMatch(peer -> cluster.status(peer).membership().contains(leader));
+
+        assertReplaced(leader, others.get(0));
     }
 
     @Test
