@@ -270,7 +270,10 @@ final class Group {
      */
     boolean isExplained(PeerId halted, Throwable cause) {
         if (String.valueOf(cause.getMessage()).contains("the group uses version")) {
-            return !history().events().membersAtRaise().contains(halted);
+            // The group must not have added it since then, either.
+            Membership now = history().events().committed();
+            return !history().events().membersAtRaise().contains(halted)
+                    && !(now.contains(halted) && disks.isKept(halted, now));
         }
         if (damaged.contains(halted) && String.valueOf(cause.getMessage()).contains("no other member can replace")) {
             return true;
