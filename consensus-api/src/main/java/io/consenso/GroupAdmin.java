@@ -40,7 +40,8 @@ public interface GroupAdmin {
 
     /**
      * Does the same as {@link #changeMembership}, but also begins the change if too few of the requested voters answer. The
-     * future completes when enough of them have returned. Until then, the old voters continue to decide.
+     * future completes when enough of them have returned. Until then, the old voters continue to decide. It does not begin
+     * while the requested voters need a founder that has no vote yet.
      */
     CompletableFuture<Membership> forceMembership(Membership requested);
 

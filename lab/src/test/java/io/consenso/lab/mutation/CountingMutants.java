@@ -83,6 +83,13 @@ final class CountingMutants {
                         "return false;",
                         "CountedStorageTest#aSecondDiskOfALateFounderIsNotNamedInPlaceOfTheFirst"),
                 mutant(
+                        "change-begins-before-the-naming",
+                        "A change that needs a late founder begins only when the log names its storage.",
+                        "MembershipRequests",
+                        ".filter(peer -> storageOf(peer) == FoundingRecord.NONE)",
+                        ".filter(peer -> false)",
+                        "CountedStorageTest#aChangeThatNeedsALateFounderBeginsAfterTheLogNamesIt"),
+                mutant(
                         "message-for-a-removed-storage-delivered",
                         "Messages to a removed member are not delivered to its new storage.",
                         "PeerStorages",

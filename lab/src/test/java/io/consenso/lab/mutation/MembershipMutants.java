@@ -569,14 +569,14 @@ final class MembershipMutants {
                         "silent-member-added",
                         "A process becomes a member only after it has reported its storage.",
                         "runtime/MembershipRequests",
-                        "&& awaited(request).isEmpty()) {",
+                        "&& awaited(request, progress).isEmpty()) {",
                         ") {",
                         "ReplicaMembershipTest#aChangeIsRefusedIfTheNewMemberDoesNotAnswer"),
                 mutant(
                         "change-without-a-running-majority",
                         "A change begins only if a majority of the requested voters answers.",
                         "runtime/MembershipRequests",
-                        "requested.voters().size() - silent.size() >= needed ? Set.of() : silent;",
+                        "requested.voters().size() - missing.size() >= needed ? Set.of() : missing;",
                         "Set.of();",
                         "ReplicaMembershipFaultTest#aChangeThatLeavesNoRunningMajorityIsRefusedUnlessItIsForced"),
                 mutant(

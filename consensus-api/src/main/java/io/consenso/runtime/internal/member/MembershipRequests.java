@@ -179,7 +179,7 @@ public final class MembershipRequests implements Duty {
             inviteAgainIfForgotten(request, progress);
             if (!request.isBegun
                     && request.refusal.isEmpty()
-                    && awaited(request).isEmpty()) {
+                    && awaited(request, progress).isEmpty()) {
                 if (!request.isSubmitted) {
                     request.refusal = request.returning
                             .flatMap(this::returnRefusal)
@@ -292,25 +292,26 @@ public final class MembershipRequests implements Duty {
     }
 
     /** Returns the processes that must answer before the change can begin. */
-    private Set<PeerId> awaited(Request request) {
+    private Set<PeerId> awaited(Request request, Progress progress) {
         Set<PeerId> awaited = unknown(request);
-        if (!request.isForced) {
-            awaited.addAll(missingForMajority(request.requested));
-        }
+        awaited.addAll(missingForMajority(request, progress.membership()));
         return awaited;
     }
 
     /**
      * Returns the voters that are silent or have no vote yet, if the other ones could not decide alone. A late founder
-     * cannot get its vote during a change.
+     * cannot get its vote during a change, not even a forced one. A request that keeps the voters is a single entry.
      */
-    private Set<PeerId> missingForMajority(Membership requested) {
-        Set<PeerId> silent = versions.silent(requested.voters());
-        requested.voters().stream()
-                .filter(peer -> storageOf(peer) == FoundingRecord.NONE)
-                .forEach(silent::add);
+    private Set<PeerId> missingForMajority(Request request, Membership current) {
+        Membership requested = request.requested;
+        Set<PeerId> missing = request.isForced ? new TreeSet<>() : versions.silent(requested.voters());
+        if (!requested.voters().equals(current.voters())) {
+            requested.voters().stream()
+                    .filter(peer -> storageOf(peer) == FoundingRecord.NONE)
+                    .forEach(missing::add);
+        }
         int needed = Math.max(engine.writeQuorum(requested), engine.electionQuorum(requested));
-        return requested.voters().size() - silent.size() >= needed ? Set.of() : silent;
+        return requested.voters().size() - missing.size() >= needed ? Set.of() : missing;
     }
 
     /**
@@ -433,7 +434,7 @@ public final class MembershipRequests implements Duty {
             return Optional.of(new ConsensusException.ChangeRefused(LongIds.need(early.get()) + "; no answer from "
                     + versions.silent(progress.membership().members().keySet())));
         }
-        Set<PeerId> silent = awaited(request);
+        Set<PeerId> silent = awaited(request, progress);
         return age < 0
                 ? Optional.empty()
                 : Optional.of(new ConsensusException.ChangeRefused(

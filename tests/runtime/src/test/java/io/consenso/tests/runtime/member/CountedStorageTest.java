@@ -13,6 +13,7 @@ import io.consenso.Standing.Phase;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.engine.EngineFactory;
 import io.consenso.paxos.Paxos;
+import io.consenso.paxos.PaxosOptions;
 import io.consenso.raft.Raft;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.simulation.FrameFilter.Verdict;
@@ -140,6 +141,38 @@ class CountedStorageTest extends ReplicaTest {
 
         assertThat(cluster.await(changed, SOON).voters()).containsExactly(N1, N3);
         propose(N3, "after");
+    }
+
+    @Test
+    void aForcedChangeWaitsForTheVoteOfALateFounderToo() {
+        formWithoutTheThird();
+        lead(N1);
+        var changed = replica(N1).admin().forceMembership(members(N1).without(N2));
+        run(10);
+        node(N3).start();
+
+        assertThat(cluster.await(changed, SOON).voters()).containsExactly(N1, N3);
+        propose(N3, "after");
+    }
+
+    /** The late founder gets its vote only afterwards. */
+    @Test
+    void aChangeCanBeEndedAlthoughTheElectionQuorumNeedsALateFounder() {
+        prepare(4, 1, Paxos.engine(PaxosOptions.builder().quorums(3, 2).build()));
+        cluster.formWithout(N4);
+        others(N4).forEach(peer -> node(peer).start());
+        lead(N1);
+        cluster.formWithout();
+        cluster.loseDisk(N3);
+        run(2_000);
+        var unused = replica(N1).admin().forceMembership(members(N1).without(N4));
+        runUntil(() -> members(N1).change().isPresent());
+        node(N4).start();
+        run(2_000);
+
+        cluster.await(cluster.changeMembership(N1, Membership::withoutChange), SOON);
+
+        runUntil(() -> replica(N4).health().isReady());
     }
 
     @Test
