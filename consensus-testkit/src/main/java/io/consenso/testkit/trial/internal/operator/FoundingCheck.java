@@ -9,6 +9,8 @@ import io.consenso.Standing.Phase;
 import io.consenso.autopilot.AutopilotOptions;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.engine.EngineFactory;
+import io.consenso.testkit.engine.ForwardingEngine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -80,6 +82,17 @@ public final class FoundingCheck {
         node.startedAt = now();
         node.isNew = true;
         node.hasHeardOfGroup = false;
+    }
+
+    /** Notices the group of a sole founder, also if its process ends in the event that has formed it. */
+    public <M> EngineFactory<M> watch(EngineFactory<M> factory) {
+        return ForwardingEngine.around(factory, (boot, engine) -> {
+            if (founders.isEmpty() && boot.initial().voters().size() == 1) {
+                cluster.replica(boot.self()).ifPresent(replica -> earlyStorages.add(replica.standing().storageId()));
+                founders = Optional.of(boot.initial());
+            }
+            return engine;
+        });
     }
 
     public void diskLost(PeerId peer) {

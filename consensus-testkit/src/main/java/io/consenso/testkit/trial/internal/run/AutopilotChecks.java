@@ -88,7 +88,7 @@ final class AutopilotChecks {
     /** Call it before the nodes start. */
     Faults start(FaultSchedule schedule, TrialPlan<?> plan) {
         cluster.autopilot(lists::start, this::options);
-        group.group().watchEngines(engine -> steering.watch(engine));
+        group.group().watchEngines(engine -> steering.watch(founding.watch(engine)));
         simulation.afterEachEvent(founding::observe);
         faults.start(plan.faultyFor(), losesVolumes && !plan.cluster().replacesStorage());
         if (random.nextBoolean()) {
