@@ -7,10 +7,10 @@ import io.consenso.PeerId;
 import io.consenso.Standing;
 import io.consenso.Standing.Phase;
 import io.consenso.autopilot.AutopilotOptions;
-import io.consenso.runtime.Replica;
-import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.engine.EngineFactory;
+import io.consenso.runtime.Replica;
 import io.consenso.testkit.engine.ForwardingEngine;
+import io.consenso.testkit.simulation.SimulatedCluster;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -52,6 +52,7 @@ public final class FoundingCheck {
         Phase phase = Phase.EMPTY;
         Optional<Membership> founders = Optional.empty();
         long storageId;
+        long storageSince;
         long dataSince = NEVER;
 
         // Of all storages.
@@ -88,7 +89,9 @@ public final class FoundingCheck {
     public <M> EngineFactory<M> watch(EngineFactory<M> factory) {
         return ForwardingEngine.around(factory, (boot, engine) -> {
             if (founders.isEmpty() && boot.initial().voters().size() == 1) {
-                cluster.replica(boot.self()).ifPresent(replica -> earlyStorages.add(replica.standing().storageId()));
+                cluster.replica(boot.self())
+                        .ifPresent(
+                                replica -> earlyStorages.add(replica.standing().storageId()));
                 founders = Optional.of(boot.initial());
             }
             return engine;
@@ -136,6 +139,7 @@ public final class FoundingCheck {
         node.dataLostAt = node.hasGroup() ? now() : node.dataLostAt;
         node.phase = standing.phase();
         node.founders = standing.founders();
+        node.storageSince = node.storageId == standing.storageId() ? node.storageSince : now();
         node.storageId = standing.storageId();
         node.dataSince = node.hasGroup() ? Math.min(node.dataSince, now()) : NEVER;
     }
@@ -231,6 +235,11 @@ public final class FoundingCheck {
     /** Returns whether the node was founding a group at this time or later. */
     boolean wasFoundingSince(PeerId peer, long nanos) {
         return seen(peer).foundingUntil >= nanos;
+    }
+
+    /** Returns whether the node has had another storage after this time. */
+    boolean hadOtherStorageAfter(PeerId peer, long nanos) {
+        return seen(peer).storageSince > nanos;
     }
 
     /** Returns whether the node certainly has the storage with which it is among these members. */

@@ -102,9 +102,13 @@ public final class SteeringCheck {
     }
 
     private boolean mayRemove(PeerId leader, PeerId peer, Membership current) {
+        long since = usedSince.getOrDefault(leader, 0L);
+        // The storage may have returned between the decision and the begin of the change.
+        long decidedAfter = Math.max(since, clock.getAsLong() - readsPerRequest * interval.toNanos());
         return hasRead(leader, peer, false)
                 || !storages.hasStorage(peer, current)
-                || storages.wasFoundingSince(peer, usedSince.getOrDefault(leader, 0L) + 3 * interval.toNanos());
+                || storages.hadOtherStorageAfter(peer, decidedAfter)
+                || storages.wasFoundingSince(peer, since + 3 * interval.toNanos());
     }
 
     private boolean hasRead(PeerId leader, PeerId peer, boolean isWanted) {
