@@ -15,6 +15,8 @@
   <description>Runs replicas or a remote client in a Spring Boot application</description>
 
   <properties>
+    <!-- The lab waits for this module, whose tests mostly wait too. -->
+    <forkCount>2</forkCount>
     <!-- The parent manages these, which hides the versions of Boot. The tests need those of an application. -->
     <micrometer.version>1.15.12</micrometer.version>
     <jackson.version>2.21.4</jackson.version>

@@ -14,6 +14,11 @@
   <name>Consenso :: Spring Integration</name>
   <description>Locks and leader election for Spring Integration</description>
 
+  <properties>
+    <!-- The starter waits for this module, whose tests mostly wait too. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.consenso</groupId>
