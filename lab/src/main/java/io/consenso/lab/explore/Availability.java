@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.lab.explore.check.History;
 import io.consenso.lab.explore.fault.Condition;
 import io.consenso.lab.explore.fault.Nodes;
+import io.consenso.testkit.simulation.CountedStorages;
 import java.util.List;
 import java.util.Set;
 
@@ -106,7 +107,7 @@ final class Availability {
     private boolean isNamed(PeerId peer, Nodes reachable) {
         History history = group.history();
         return !explored.subject().script().start().late().contains(peer)
-                || !history.counted().isFormed()
+                || !isFormed(history)
                 || history.counted()
                         .of(peer, Membership.of(history.founders().peers()))
                         .isPresent()
@@ -118,6 +119,13 @@ final class Availability {
                                         members.contains(other) && group.disks().isKept(other, members)))
                         .anyMatch(members ->
                                 members.contains(peer) && members.member(peer).storageId() != 0);
+    }
+
+    /** A witness may be the only replica that has entered the group. Its engine then has counted nothing. */
+    private boolean isFormed(History history) {
+        return history.counted().isFormed()
+                || history.founders().peers().stream()
+                        .anyMatch(peer -> CountedStorages.isInGroup(group.cluster(), peer));
     }
 
     /** A founder takes part only after it has reached all other founders. */
