@@ -73,6 +73,15 @@ final class BenchCluster extends ProcessCluster<LocalProcess> {
                 processes().stream().map(node -> node.process().toHandle()).toList());
     }
 
+    /** Returns the number of bytes that all replicas have allocated on their heaps since the last call. */
+    long allocatedBytes() throws IOException {
+        long sum = 0;
+        for (int member = 0; member < BenchGroup.SIZE; member++) {
+            sum += BenchServer.allocatedBytes(group.port(member, 0));
+        }
+        return sum;
+    }
+
     /** Returns the number of bytes that all replicas have sent to disks, or 0 if the system does not count them. */
     long writtenBytes() throws IOException {
         long sum = 0;

@@ -4,6 +4,7 @@ package io.consenso.lab.benchmark;
 
 import static java.util.Objects.requireNonNull;
 
+import io.consenso.lab.measure.Allocation;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -28,19 +29,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A minimal server with pipelining in front of a replica, and its client. A request has a length (int), an id (long), a
  * kind (byte) and a payload. A reply has a length, the id, a flag (byte: 1 success, or this replica is the leader) and
- * a number of commands (long).
+ * a number of commands or of allocated bytes (long).
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a connection that fails ends the run
 final class BenchServer {
     private static final byte WRITE = 0;
     private static final byte READ = 1;
     private static final byte STATUS = 2;
+    private static final byte ALLOCATED = 3;
     private static final int REPLY_BYTES = 21;
 
     private BenchServer() {}
@@ -55,9 +59,11 @@ final class BenchServer {
     private record Reply(long id, boolean flag, long count) {}
 
     static void open(BenchSystem system, BenchGroup group) throws InterruptedException {
+        AtomicReference<Allocation> allocation = new AtomicReference<>(new Allocation());
+        LongSupplier allocated = () -> allocation.getAndSet(new Allocation()).bytes();
         system.newServer()
                 .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(frames(() -> new Requests(system, group)))
+                .childHandler(frames(() -> new Requests(system, group, allocated)))
                 .bind(InetAddress.getLoopbackAddress(), group.port(group.self(), 0))
                 .sync();
     }
@@ -77,15 +83,25 @@ final class BenchServer {
 
     /** Asks the server on this port for the state of its replica. */
     static Status status(int port) throws IOException {
+        Reply reply = ask(port, STATUS);
+        return new Status(reply.flag(), reply.count());
+    }
+
+    /** Returns the bytes that the process of the server on this port has allocated on its heap since the last call. */
+    static long allocatedBytes(int port) throws IOException {
+        return ask(port, ALLOCATED).count();
+    }
+
+    private static Reply ask(int port, byte kind) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(10_000);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.writeInt(9);
             out.writeLong(0);
-            out.writeByte(STATUS);
+            out.writeByte(kind);
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            in.skipNBytes(12);
-            return new Status(in.readBoolean(), in.readLong());
+            in.skipNBytes(Integer.BYTES);
+            return new Reply(in.readLong(), in.readBoolean(), in.readLong());
         }
     }
 
@@ -111,15 +127,17 @@ final class BenchServer {
     private static final class Requests extends ChannelInboundHandlerAdapter {
         private final BenchSystem system;
         private final BenchGroup group;
+        private final LongSupplier allocated;
         private final List<ByteBuf> received = new ArrayList<>();
         private final ConcurrentLinkedQueue<Reply> replies = new ConcurrentLinkedQueue<>();
         private final List<Reply> sending = new ArrayList<>();
         private final AtomicBoolean scheduled = new AtomicBoolean();
         private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-        Requests(BenchSystem system, BenchGroup group) {
+        Requests(BenchSystem system, BenchGroup group, LongSupplier allocated) {
             this.system = system;
             this.group = group;
+            this.allocated = allocated;
         }
 
         @Override
@@ -139,8 +157,9 @@ final class BenchServer {
             byte[] payload = new byte[frame.readableBytes()];
             frame.readBytes(payload);
             frame.release();
-            if (kind == STATUS) {
-                reply(context, new Reply(id, system.isLeader(), group.applied().get()));
+            if (kind >= STATUS) {
+                long count = kind == STATUS ? group.applied().get() : allocated.getAsLong();
+                reply(context, new Reply(id, system.isLeader(), count));
                 return;
             }
             CompletableFuture<Long> result = kind == READ ? system.read() : system.write(payload);

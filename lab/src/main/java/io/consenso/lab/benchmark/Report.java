@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /** Writes the results as tables and plots. */
 final class Report {
     static final String RATE = "per s";
+    static final String ALLOCATED = "heap bytes";
     private static final String P99 = "p99 ms";
     private static final String CPU = "cpu us";
 
@@ -109,14 +110,14 @@ final class Report {
                 ratios);
         for (String build : Systems.buildsOf(systems.keySet())) {
             byLoad(
-                    title + ": throughput / p99 / CPU time, divided by those of " + build,
+                    title + ": throughput / p99 / CPU time / allocation, divided by those of " + build,
                     test,
                     bytes,
                     own.stream()
                             .filter(name -> !name.equals(Systems.inBuild(name, build)))
                             .toList(),
-                    (system, load) ->
-                            cell(metric -> results.ratioToBuild(system, build, load, metric), RATE, P99, CPU));
+                    (system, load) -> cell(
+                            metric -> results.ratioToBuild(system, build, load, metric), RATE, P99, CPU, ALLOCATED));
         }
         byLoad(
                 title + ": CPU time of all replicas per request in us / of their compilers besides"
@@ -125,6 +126,12 @@ final class Report {
                 bytes,
                 systems.keySet(),
                 medians(CPU, "compiler us", "stolen %"));
+        byLoad(
+                title + ": bytes that all replicas allocate per request",
+                test,
+                bytes,
+                systems.keySet(),
+                medians(ALLOCATED));
         byLoad(
                 title + ": CPU time of the load process per request in us / its allocated bytes",
                 test,

@@ -134,6 +134,7 @@ public final class SystemRun {
     private double measure(BenchCluster cluster, String test, int inFlight, int bytes, Load load) throws Exception {
         try (BenchConnection connection = cluster.connect(cluster.leader(), load)) {
             load.measure(Math.min(1, plan.number("seconds") / 4.0));
+            cluster.allocatedBytes();
             CpuTime cpu = cluster.cpuTime();
             CpuTime loadCpu = CpuTime.ofThisProcess();
             Allocation loadAllocation = new Allocation();
@@ -145,6 +146,7 @@ public final class SystemRun {
             double seconds = (System.nanoTime() - start) / 1e9;
             long loadBytes = loadAllocation.bytes();
             CpuTime.Used used = cpu.used();
+            long allocated = cluster.allocatedBytes();
             CpuTime.Used usedByLoad = loadCpu.used();
             double answered = result.micros().getTotalCount();
             if (answered == 0) {
@@ -157,6 +159,7 @@ public final class SystemRun {
             }
             print(test, inFlight, bytes, "failed", (double) result.failed());
             print(test, inFlight, bytes, "cpu us", used.workNanos() / 1e3 / answered);
+            print(test, inFlight, bytes, Report.ALLOCATED, allocated / answered);
             print(test, inFlight, bytes, "compiler us", used.compilerNanos() / 1e3 / answered);
             print(test, inFlight, bytes, "load cpu us", usedByLoad.workNanos() / 1e3 / answered);
             print(test, inFlight, bytes, "load bytes", loadBytes / answered);

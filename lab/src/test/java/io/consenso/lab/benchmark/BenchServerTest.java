@@ -53,6 +53,15 @@ class BenchServerTest {
         assertThat(BenchServer.status(group.port(0, 0))).isEqualTo(new BenchServer.Status(true, 7));
     }
 
+    @Test
+    void theServerReportsWhatItsProcessHasAllocatedSinceTheLastQuestion() throws Exception {
+        BenchServer.open(new EchoLimit(), group);
+        BenchServer.allocatedBytes(group.port(0, 0));
+        byte[] large = new byte[64 << 20];
+        assertThat(BenchServer.allocatedBytes(group.port(0, 0))).isGreaterThan(large.length);
+        assertThat(BenchServer.allocatedBytes(group.port(0, 0))).isLessThan(large.length);
+    }
+
     private record Refusing(CompletableFuture<Void> refused) implements BenchSystem {
         @Override
         public String settings() {
