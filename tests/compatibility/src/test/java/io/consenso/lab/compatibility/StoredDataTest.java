@@ -32,7 +32,7 @@ class StoredDataTest {
                     + "tested migration.";
 
     /** The checks mostly wait for elections and leases, so several run at once. */
-    private static final int THREADS = 4;
+    private static final int THREADS = 8;
 
     @TempDir
     Path directory;
