@@ -14,6 +14,11 @@
   <name>Consenso :: RocksDB storage</name>
   <description>Log and snapshot storage over RocksDB</description>
 
+  <properties>
+    <!-- The tests often wait for the disk. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.consenso</groupId>

@@ -20,6 +20,8 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The lab and the tests of the manual wait for this module. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
