@@ -8,6 +8,7 @@ import java.security.PrivilegedAction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,18 @@ public final class Surroundings {
      */
     public static <E extends Exception> void isolate(Action<E> action) throws E {
         capture().run(action);
+    }
+
+    /** Like {@link #isolate(Action)}, but allocates nothing. For the answer to each request. */
+    public static <A, B> void isolate(BiConsumer<A, B> action, A first, B second) {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            action.accept(first, second);
+        } finally {
+            reset(thread, before, wasInterrupted);
+        }
     }
 
     /** Runs the code in these surroundings. Afterwards, the thread is as it was before. */

@@ -60,6 +60,17 @@ final class SurroundingsTest {
     }
 
     @Test
+    void anAnswerLeavesNothingForTheNextOne() {
+        List<Object> found = new ArrayList<>();
+        for (String answer : List.of("first", "second")) {
+            Surroundings.isolate((list, name) -> list.add(List.of(name, lookAndSpoil())), found, answer);
+        }
+
+        assertThat(found)
+                .containsExactly(List.of("first", List.of(own, false)), List.of("second", List.of(own, false)));
+    }
+
+    @Test
     void aThreadOfTheApplicationLosesNoInterrupt() {
         surroundings.runKeepingInterrupt(SurroundingsTest::lookAndSpoil);
 

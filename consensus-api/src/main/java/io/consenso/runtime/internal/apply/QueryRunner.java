@@ -102,7 +102,7 @@ final class QueryRunner {
             fail(read, t);
             return;
         }
-        Surroundings.isolate(() -> read.complete(reply));
+        Surroundings.isolate(Reads.Read::complete, read, reply);
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -155,7 +155,7 @@ final class QueryRunner {
                 fail(read, t);
                 return;
             }
-            Surroundings.isolate(() -> read.complete(reply));
+            Surroundings.isolate(Reads.Read::complete, read, reply);
         }
 
         @Override

@@ -98,11 +98,8 @@ public final class Proposals {
         }
 
         private void complete() {
-            Surroundings surroundings = Surroundings.capture();
             for (int i = 0; i < commands.size(); i++) {
-                Reply reply = replies.get(i);
-                CompletableFuture<Bytes> future = commands.get(i).future;
-                surroundings.run(() -> reply.complete(future));
+                Surroundings.isolate(Reply::complete, replies.get(i), commands.get(i).future);
             }
         }
     }
