@@ -3,6 +3,7 @@
 package io.consenso;
 
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link StateMachine} that takes and returns the application's own types. The rules of that interface hold. A command
@@ -36,7 +37,7 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         return schema;
     }
 
-    /** Returns the effects, for {@link #sessionExpired}. Without a replica, as in a unit test, they are dropped. */
+    /** Returns the effects, for {@link #sessionExpired}. Without a replica, as in a unit test, they are dropped with a warning. */
     protected final Effects effects() {
         return effects;
     }
@@ -58,12 +59,19 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         return schema.answer(query, this::answer);
     }
 
-    private static final class NoEffects implements Effects {
-        @Override
-        public void emit(Bytes event) {}
+    /** Stands in until a replica attaches its effects. Warns once, because a wrapper may have kept them away. */
+    private final class NoEffects implements Effects {
+        private boolean hasWarned;
 
         @Override
-        public void schedule(String name, long atMillis, Bytes command) {}
+        public void emit(Bytes event) {
+            warn();
+        }
+
+        @Override
+        public void schedule(String name, long atMillis, Bytes command) {
+            warn();
+        }
 
         @Override
         public boolean cancel(String name) {
@@ -72,5 +80,16 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
 
         @Override
         public void digest(Bytes change) {}
+
+        private void warn() {
+            if (!hasWarned) {
+                hasWarned = true;
+                LoggerFactory.getLogger(TypedStateMachine.class)
+                        .warn(
+                                "{} drops its timers and events, because no replica has attached it. Outside a unit"
+                                        + " test, let the class that wraps it extend ForwardingState",
+                                TypedStateMachine.this.getClass().getName());
+            }
+        }
     }
 }

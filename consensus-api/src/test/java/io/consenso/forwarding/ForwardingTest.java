@@ -10,14 +10,20 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.Effects;
+import io.consenso.Schema;
+import io.consenso.SimpleStateMachine;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
+import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
 import io.consenso.spi.Storage;
 import io.consenso.spi.Transport;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -194,14 +200,53 @@ class ForwardingTest {
         assertThat(warningsOf(() -> new ForwardingState(onDisk) {})).isEmpty();
     }
 
+    @Test
+    void aTypedStateMachineThatNobodyAttachesWarnsOnceOfItsTimers() {
+        final class Reminder extends SimpleStateMachine<String, String> {
+            Reminder() {
+                super(Schema.of(Codec.UTF8, Codec.UTF8));
+            }
+
+            @Override
+            protected String apply(String name) {
+                context().schedule(name, 1, name);
+                return name;
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return out -> {};
+            }
+
+            @Override
+            public void restore(InputStream in) {}
+        }
+        Command command = new Command(1, 0, 0, 0, Bytes.ofUtf8("tea"));
+        StateMachine hidden = new Reminder();
+        StateMachine wrapped = new ForwardingState(new Reminder()) {};
+        wrapped.feature(EffectSource.class).orElseThrow().attach(recorder(Effects.class));
+
+        assertThat(warningsOf(TypedStateMachine.class, () -> List.of(hidden.apply(command), hidden.apply(command))))
+                .singleElement()
+                .asString()
+                .contains("Reminder drops its timers and events", "extend ForwardingState");
+        assertThat(warningsOf(TypedStateMachine.class, () -> wrapped.apply(command)))
+                .isEmpty();
+        assertThat(calls).containsExactly("schedule");
+    }
+
     private static List<String> warningsOf(Supplier<ForwardingState> creation) {
-        Logger logger = (Logger) LoggerFactory.getLogger(ForwardingState.class);
+        return warningsOf(ForwardingState.class, creation);
+    }
+
+    private static List<String> warningsOf(Class<?> source, Supplier<?> action) {
+        Logger logger = (Logger) LoggerFactory.getLogger(source);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(log);
         try {
-            assertThat(creation.get()).isNotNull();
+            assertThat(action.get()).isNotNull();
         } finally {
             logger.detachAppender(log);
             logger.setLevel(null);
