@@ -38,7 +38,12 @@ public final class TypedGroup<C, Q, R, E> {
 
     /** Submits a linearizable query without content, which {@link SimpleStateMachine#answer()} answers. */
     public CompletableFuture<R> query() {
-        return decoded(group.query(Bytes.EMPTY, ReadMode.LINEARIZABLE));
+        return query(ReadMode.LINEARIZABLE);
+    }
+
+    /** Submits a query without content, which {@link SimpleStateMachine#answer()} answers. */
+    public CompletableFuture<R> query(ReadMode mode) {
+        return decoded(group.query(Bytes.EMPTY, mode));
     }
 
     /** Submits a linearizable query. */

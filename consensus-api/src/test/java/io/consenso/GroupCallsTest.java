@@ -50,6 +50,16 @@ class GroupCallsTest {
         assertThat(echo.sent).containsExactly("old");
     }
 
+    @Test
+    void aQueryWithoutContentHasAMode() {
+        Echo echo = new Echo();
+        TypedGroup<String, ?, String, ?> group = echo.typed(Schema.of(Codec.UTF8, Codec.UTF8));
+
+        assertThat(group.query()).isCompletedWithValue("");
+        assertThat(group.query(ReadMode.LOCAL)).isCompletedWithValue("");
+        assertThat(echo.modes).containsExactly(ReadMode.LINEARIZABLE, ReadMode.LOCAL);
+    }
+
     private static List<String> calls(Class<?> type) {
         return Stream.of(type.getMethods())
                 .filter(method -> method.getDeclaringClass() != Object.class && !NO_CALLS.contains(method.getName()))
@@ -60,6 +70,7 @@ class GroupCallsTest {
     /** Has only the methods of release 0.3. */
     private static final class Echo implements GroupCalls {
         final List<String> sent = new ArrayList<>();
+        final List<ReadMode> modes = new ArrayList<>();
 
         @Override
         public CompletableFuture<Bytes> propose(Bytes command) {
@@ -69,6 +80,7 @@ class GroupCallsTest {
 
         @Override
         public CompletableFuture<Bytes> query(Bytes query, ReadMode mode) {
+            modes.add(mode);
             return completedFuture(query);
         }
 
