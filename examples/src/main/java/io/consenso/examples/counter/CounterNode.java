@@ -55,7 +55,7 @@ final class CounterNode {
         if (!Files.isDirectory(directory)) {
             return false;
         }
-        try (RocksStorage storage = RocksStorage.open(directory, self)) {
+        try (var storage = (RocksStorage) RocksStorage.at(directory).open(self)) {
             return storage.groups().contains(OLD_GROUP);
         }
     }
