@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.mutation.Mutant;
 import io.consenso.lab.mutation.MutantLoader;
+import io.consenso.lab.mutation.MutantSelection;
 import io.consenso.paxos.TestedPaxos;
 import io.consenso.raft.TestedRaft;
 import io.consenso.testkit.TrialContract;
@@ -99,9 +100,13 @@ class FirstSightMutantTest {
                         assertThatCode(() -> loader.mutatedSource(mutant)).doesNotThrowAnyException());
     }
 
+    /** The explorer finds each way to count two storages. */
     @Tag("long")
     @TestFactory
-    Stream<DynamicTest> theExplorerFindsEachWayToCountTwoStorages() {
+    Stream<DynamicTest> everyMutantIsCaught() {
+        if (FIRST_SIGHT.stream().noneMatch(MutantSelection.CURRENT::includes)) {
+            return Stream.empty();
+        }
         return eachFinds(
                 FIRST_SIGHT,
                 Search.class,
