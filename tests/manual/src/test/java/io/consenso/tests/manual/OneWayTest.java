@@ -40,6 +40,14 @@ class OneWayTest {
     }
 
     @Test
+    void aMethodCountsAlthoughItsClassIsNotNamed() {
+        assertThat(mentions("autopilot.replica().found(members);", "Replica.found"))
+                .isTrue();
+        assertThat(mentions("replica.admin().transferLeadership(to);", "Replica.transferLeadership"))
+                .isFalse();
+    }
+
+    @Test
     void noGuideNamesAnotherWay() throws IOException {
         List<String> names = Page.read(OTHER_WAYS).rows("other way").stream()
                 .flatMap(row -> Stream.of(row.cell("other way").split(", with .*|, ")))
@@ -57,9 +65,10 @@ class OneWayTest {
                 .isEmpty();
     }
 
+    /** A method of {@code Replica} also counts if it is called on a variable {@code replica}. */
     private static boolean mentions(String text, String name) {
         return Pattern.compile("(?<![\\w-])" + Pattern.quote(name) + "(?![\\w-])")
-                .matcher(text)
+                .matcher(text.replaceAll("\\breplica(\\(\\))?\\.", "Replica."))
                 .find();
     }
 
