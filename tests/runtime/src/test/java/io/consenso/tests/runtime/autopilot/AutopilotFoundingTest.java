@@ -161,6 +161,21 @@ class AutopilotFoundingTest extends PilotedTest {
     }
 
     @Test
+    void foundersThatHaveLeftHelpNoStrandedOne() {
+        piloted(4, 1, 1, 2, 3);
+        boot(1, 2, 3, 4);
+        awaitVoters(1, 2, 3);
+        want(4);
+        awaitVoters(4);
+        want(1, 2, 3, 4);
+        simulation.network().filter((from, to, group, frame) -> group.equals(GROUP) ? Verdict.DROP : Verdict.DELIVER);
+        wipe(1, 2, 3);
+        node(n(1)).run(() -> replica(n(1)).found(Membership.of(ids(1, 2, 3))));
+        run(10_000);
+        assertThat(List.of(phase(2), phase(3))).containsOnly(Phase.EMPTY);
+    }
+
+    @Test
     void theFirstFoundersCount() {
         piloted(3, 1, 1, 2, 3);
         boot(1);
