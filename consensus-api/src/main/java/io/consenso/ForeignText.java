@@ -25,6 +25,9 @@ public final class ForeignText {
 
     /** Returns a safe line of at most {@code lengthMax} characters, which is 3 or more. A cut line ends with dots. */
     public static String line(String text, int lengthMax) {
+        if (text.length() <= lengthMax && isPlain(text)) {
+            return text;
+        }
         StringBuilder line = new StringBuilder();
         int cutAt = 0;
         for (int i = 0; i < text.length() && line.length() <= lengthMax; ) {
@@ -47,6 +50,15 @@ public final class ForeignText {
     public static String reason(Throwable error) {
         String message = error.getMessage();
         return line(message == null ? error.toString() : message);
+    }
+
+    private static boolean isPlain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void append(StringBuilder line, int character) {
