@@ -14,12 +14,12 @@ final class Exploration {
     private final List<Sample> samples;
     private final List<Failure> failures = new ArrayList<>();
 
-    Exploration(Subject subject, List<String> families, long seed) {
+    Exploration(Subject subject, List<String> families, Part part, long seed) {
         this.subject = subject;
         Space space = new Space(subject);
         phases = space.phases();
         samples = families.stream()
-                .map(name -> new Sample(subject, space.symmetry(), space.family(name), seed))
+                .map(name -> new Sample(subject, space.symmetry(), space.family(name), part, seed))
                 .toList();
     }
 
@@ -73,7 +73,7 @@ final class Exploration {
                         sample.run(),
                         sample.covered(),
                         sample.family().size(),
-                        sample.isComplete()
+                        sample.covered() == sample.family().size()
                                 ? "complete"
                                 : String.format(
                                         Locale.ROOT,

@@ -50,6 +50,12 @@ public final class Explore implements Callable<Integer> {
             description = "How many cases for each script, engine and setting of leases; 100 by default.")
     private long cases;
 
+    @Option(
+            names = "--part",
+            defaultValue = "1/1",
+            description = "Takes the cases from this part of each family, such as 2/5; from all by default.")
+    private String part;
+
     @Option(names = "--seed", description = "Selects the cases, or the delays of --case; random by default.")
     private long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
@@ -132,11 +138,12 @@ public final class Explore implements Callable<Integer> {
     }
 
     private int explore(List<Subject> subjects) {
+        Part chosen = checked(() -> Part.parse(part));
         System.out.println("seed: " + seed);
         long run = 0;
         long failed = 0;
         for (Subject subject : subjects) {
-            Exploration exploration = new Exploration(subject, families, seed);
+            Exploration exploration = new Exploration(subject, families, chosen, seed);
             exploration.run(
                     cases, failuresMax, failure -> System.out.println("case " + exploration.cases() + ": " + failure));
             System.out.println(exploration.summary());

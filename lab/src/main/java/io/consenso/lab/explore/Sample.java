@@ -19,15 +19,17 @@ final class Sample {
     private final Subject subject;
     private final Symmetry symmetry;
     private final Family family;
+    private final Part part;
     private final long key;
     private long visited;
     private long run;
     private long covered;
 
-    Sample(Subject subject, Symmetry symmetry, Family family, long seed) {
+    Sample(Subject subject, Symmetry symmetry, Family family, Part part, long seed) {
         this.subject = subject;
         this.symmetry = symmetry;
         this.family = family;
+        this.part = part;
         key = new SplittableRandom(seed * 31 + (subject + family.name()).hashCode()).nextLong();
     }
 
@@ -57,7 +59,7 @@ final class Sample {
             SplittableRandom random = new SplittableRandom(key + number);
             int seed = random.nextInt(1000) + (random.nextInt(CASES_PER_FEATURED) == 0 ? Case.FEATURED : 0);
             Case next = new Case(subject, seed, faults);
-            if (weight > 0) {
+            if (weight > 0 && part.contains(number)) {
                 run++;
                 covered += weight;
                 return Optional.of(next);

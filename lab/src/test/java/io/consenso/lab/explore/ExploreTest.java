@@ -196,8 +196,15 @@ class ExploreTest {
 
     @Test
     void wrongOptionsAreRefused() {
-        for (String option :
-                List.of("--script=x", "--engine=x", "--leases=x", "--family=x", "--cases=0", "--case=down:n9@0-")) {
+        for (String option : List.of(
+                "--script=x",
+                "--engine=x",
+                "--leases=x",
+                "--family=x",
+                "--cases=0",
+                "--part=3/2",
+                "--part=0/2",
+                "--case=down:n9@0-")) {
             assertThat(Explore.execute(option)).as(option).isEqualTo(2);
         }
     }

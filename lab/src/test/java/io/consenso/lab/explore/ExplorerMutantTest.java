@@ -95,7 +95,7 @@ class ExplorerMutantTest {
         public String apply(String where) {
             String[] words = where.split(" ", -1);
             Subject subject = new Subject(Script.named(words[0]), Protocol.named(words[1]), false);
-            Exploration exploration = new Exploration(subject, List.of(words[2]), SEED);
+            Exploration exploration = new Exploration(subject, List.of(words[2]), Part.WHOLE, SEED);
             exploration.run(BUDGET, 1, failure -> {});
             return exploration.failures().stream()
                     .map(failure -> "case " + exploration.cases() + ": " + failure)

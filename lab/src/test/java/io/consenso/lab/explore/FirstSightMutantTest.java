@@ -189,7 +189,7 @@ class FirstSightMutantTest {
         Stream<String> failures(Protocol protocol, String script) {
             Subject subject = new Subject(Script.named(script), protocol, false);
             Space space = new Space(subject);
-            Sample sample = new Sample(subject, space.symmetry(), space.family("lost-disk"), SEED);
+            Sample sample = new Sample(subject, space.symmetry(), space.family("lost-disk"), Part.WHOLE, SEED);
             return Stream.generate(sample::next)
                     .limit(CASES_MAX)
                     .flatMap(Optional::stream)

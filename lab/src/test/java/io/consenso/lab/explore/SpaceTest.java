@@ -32,7 +32,7 @@ class SpaceTest {
     }
 
     private static Sample sample(Family family, long seed) {
-        return new Sample(GROWTH, new Symmetry(GROWTH.script()), family, seed);
+        return new Sample(GROWTH, new Symmetry(GROWTH.script()), family, Part.WHOLE, seed);
     }
 
     private static List<Fault> each(String format) {
@@ -59,6 +59,19 @@ class SpaceTest {
                 .extracting(found -> found.hitBy(Condition.Kind.DOWN).toString())
                 .containsExactlyInAnyOrder("n1,n2", "n1,n4", "n2,n3", "n2,n4", "n4,n5");
         assertThat(pairs.covered()).isEqualTo(10);
+    }
+
+    @Test
+    void thePartsOfAFamilyHaveEachCaseOnceWhateverTheirSeeds() {
+        Family pairs = Family.choose("", each("down:?@0-"), 2);
+
+        assertThat(IntStream.rangeClosed(1, 3)
+                        .mapToObj(part ->
+                                new Sample(GROWTH, new Symmetry(GROWTH.script()), pairs, Part.parse(part + "/3"), part))
+                        .flatMap(sample -> all(sample).stream())
+                        .map(Case::faults))
+                .containsExactlyInAnyOrderElementsOf(
+                        all(sample(pairs, 7)).stream().map(Case::faults).toList());
     }
 
     @Test
