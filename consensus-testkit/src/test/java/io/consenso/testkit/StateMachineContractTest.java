@@ -45,7 +45,10 @@ class StateMachineContractTest {
     @Test
     void aReplyInTheOrderOfAnImmutableSetIsFound() throws Exception {
         assertThat(failuresHere(new SetOrder())).isEmpty();
-        assertThat(failure(new SetOrder(), PROCESSES)).get().asString().contains("first at ", "-Dconsenso.seed=1");
+        assertThat(failure(new SetOrder(), PROCESSES))
+                .get()
+                .asString()
+                .contains("first at ", "-Dconsenso.seed=" + Long.getLong("consenso.seed", 1));
     }
 
     @Test
