@@ -75,13 +75,14 @@ public final class FaultyDisk {
                 "-Wall",
                 "-Werror",
                 "-o",
-                library.toString(),
+                draftOf(library).toString(),
                 source.toString(),
                 "-ldl",
                 "-lpthread");
         if (run(command) != 0) {
             throw new AssertionError("the faulty disk does not compile: " + String.join(" ", command));
         }
+        Files.move(draftOf(library), library, StandardCopyOption.ATOMIC_MOVE);
         unpackRocksDb(natives.resolve(Environment.getJniLibraryFileName("rocksdb")));
         return new FaultyDisk(library, natives, false);
     }
@@ -91,9 +92,16 @@ public final class FaultyDisk {
         try (InputStream packed =
                 FaultyDisk.class.getResourceAsStream("/" + target.getFileName().toString())) {
             if (packed != null) {
-                Files.copy(packed, target, StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(packed, draftOf(target), StandardCopyOption.REPLACE_EXISTING);
+                Files.move(draftOf(target), target, StandardCopyOption.ATOMIC_MOVE);
             }
         }
+    }
+
+    /** Another JVM of the same build may write or load the file at the same time. */
+    private static Path draftOf(Path file) {
+        return file.resolveSibling(
+                file.getFileName() + "." + ProcessHandle.current().pid());
     }
 
     private static Path classes() {
