@@ -44,13 +44,13 @@ END
   maven=("$root/mvnw" -B -gs "$1/settings.xml" -Dmaven.repo.local="$1/repository")
 }
 
-# supported NAME oldest|newest: prints a version from the table of docs/getting-started.md.
+# supported NAME oldest|newest: prints a version from the table of docs/reference/modules.md.
 supported() {
   awk -F ' *[|] *' -v name="$1" -v title="$2" '
     $3 == "oldest" { for (i = 3; i < NF; i++) if ($i == title) column = i }
     column && $2 == name { print $column; found = 1; exit }
-    END { if (!found) { print "docs/getting-started.md has no " title " version of " name >"/dev/stderr"; exit 1 } }' \
-    "$root/docs/getting-started.md"
+    END { if (!found) { print "docs/reference/modules.md has no " title " version of " name >"/dev/stderr"; exit 1 } }' \
+    "$root/docs/reference/modules.md"
 }
 
 # from_conda NAME=VERSION: installs a package of conda-forge into lab/target/tools, once, and prints its directory.

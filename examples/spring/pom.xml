@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- docs/spring-boot.md has a POM to copy, with the parent of Spring Boot. -->
+  <!-- docs/build/spring-boot.md has a POM to copy, with the parent of Spring Boot. -->
   <parent>
     <groupId>io.consenso</groupId>
     <artifactId>consensus-parent</artifactId>

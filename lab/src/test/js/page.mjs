@@ -92,14 +92,14 @@ function commandsOf(guide) {
 }
 
 async function followMonitoringGuide() {
-  for (const [, address] of commandsOf('monitoring.md')) {
+  for (const [, address] of commandsOf('operate/monitoring.md')) {
     assert.equal((await fetch(`http://${address}`)).status, 200, address);
   }
 }
 
 async function followTlsGuide() {
   const run = ([program, ...words]) => execFileSync(join(root, program), words, {env, encoding: 'utf8'});
-  const [certificates, [program, ...words], members] = commandsOf('tls.md');
+  const [certificates, [program, ...words], members] = commandsOf('operate/tls.md');
   run(certificates);
   const node = spawn(join(root, program), words.filter(word => word !== '&'), {env, stdio: 'ignore'});
   const stopped = once(node, 'exit');

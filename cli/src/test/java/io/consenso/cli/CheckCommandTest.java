@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Follows docs/replicas-that-differ.md with real nodes. */
+/** Follows docs/operate/incidents/replicas-that-differ.md with real nodes. */
 @Tag("process")
 @Timeout(120)
 class CheckCommandTest {

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the commands of docs/administration.md against real nodes and compares their output. Comments in the guide start
+ * Runs the commands of docs/operate/administration.md against real nodes and compares their output. Comments in the guide start
  * and stop the nodes. In the output, a number matches any number, and three dots match any text.
  */
 class GuideTest {
@@ -85,7 +85,7 @@ class GuideTest {
     void theGuideShowsWhatTheCommandsDo(String name) throws Exception {
         engine = name.equals("raft") ? Raft.engine() : Paxos.engine();
         String guide =
-                local(Files.readString(Path.of("../docs/administration.md"))).replace("(raft)", "(" + name + ")");
+                local(Files.readString(Path.of("../docs/operate/administration.md"))).replace("(raft)", "(" + name + ")");
         List<MatchResult> steps = STEP.matcher(guide).results().toList();
         assertThat(steps).hasSizeGreaterThan(20);
         for (MatchResult step : steps) {

@@ -204,7 +204,7 @@ interface Step {
         }
     }
 
-    /** Follows "Replace a lost disk" in docs/operating.md. */
+    /** Follows docs/operate/incidents/lost-disk.md. */
     record ReplaceDisk(PeerId peer) implements Step {
         @Override
         @SuppressWarnings("deprecation") // a step runs on the leader that the case has chosen

@@ -5,7 +5,7 @@ package io.consenso.lab.pictures;
 import io.consenso.examples.playground.Playground;
 import java.util.List;
 
-/** The pictures of docs/coordination. Each is a run of the playground with the command that the page shows. */
+/** The pictures of the classic algorithms. Each is a run of the playground with the command that the page shows. */
 final class CoordinationPictures {
     private CoordinationPictures() {}
 
@@ -26,7 +26,7 @@ final class CoordinationPictures {
 
     private static PicturePage page(String name, String... commands) {
         return new PicturePage(
-                "coordination/" + name + ".md",
+                "algorithms/" + name + ".md",
                 List.of(commands).stream().map(CoordinationPictures::picture).toList());
     }
 

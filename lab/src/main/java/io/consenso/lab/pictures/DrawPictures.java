@@ -33,8 +33,8 @@ public final class DrawPictures {
 
     static List<PicturePage> pages() {
         List<PicturePage> pages = new ArrayList<>(CoordinationPictures.pages());
-        pages.add(new PicturePage("raft-in-pictures.md", RaftPictures.all()));
-        pages.add(new PicturePage("paxos-in-pictures.md", PaxosPictures.all()));
+        pages.add(new PicturePage("algorithms/raft-in-pictures.md", RaftPictures.all()));
+        pages.add(new PicturePage("algorithms/paxos-in-pictures.md", PaxosPictures.all()));
         return pages;
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The pictures of docs/paxos-in-pictures.md. */
+/** The pictures of docs/algorithms/paxos-in-pictures.md. */
 final class PaxosPictures {
     private static final DrawnEngine PAXOS = new DrawnEngine(Paxos.engine(), PaxosPictures::ballot);
     private static final DrawnEngine SMALL_ALPHA =

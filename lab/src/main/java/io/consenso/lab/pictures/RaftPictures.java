@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The pictures of docs/raft-in-pictures.md. */
+/** The pictures of docs/algorithms/raft-in-pictures.md. */
 final class RaftPictures {
     private static final DrawnEngine RAFT = new DrawnEngine(Raft.engine(), Long::toString);
     private static final String[] HIDDEN = {

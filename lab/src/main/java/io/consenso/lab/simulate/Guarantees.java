@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks the guarantees of {@code docs/coordination/locks-and-leases.md} against what the users of all processes
+ * Checks the guarantees of {@code docs/build/locks-and-leases.md} against what the users of all processes
  * observed.
  */
 final class Guarantees {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs short versions of the comparisons, and checks the claims of docs/choosing-an-engine.md. */
+/** Runs short versions of the comparisons, and checks the claims of docs/build/choosing-an-engine.md. */
 final class CompareTest {
     private static final Effort SHORT = new Effort(1, 1, Duration.ofSeconds(1));
 

@@ -72,7 +72,7 @@ class PicturesTest {
     }
 
     private static boolean isOfPlayground(PicturePage page) {
-        return page.file().startsWith("coordination/");
+        return !page.file().endsWith("-in-pictures.md");
     }
 
     private static String paragraphAfter(PicturePage page, Picture picture) throws IOException {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The clock of an engine. It stands still while the replica sleeps, and runs more slowly while many groups of the node
- * are awake. All groups together therefore send a limited number of heartbeats. See docs/many-groups.md.
+ * are awake. All groups together therefore send a limited number of heartbeats. See docs/build/many-groups.md.
  *
  * <p>A <em>slowdown</em> of n divides the speed by 2<sup>n</sup>. The leader chooses it and reports it in its frames.
  * A replica that has just started, or whose leader has sent one of the {@link StopNotices}, runs at full speed. It slows

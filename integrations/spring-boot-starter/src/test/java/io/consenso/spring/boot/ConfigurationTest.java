@@ -237,7 +237,7 @@ class ConfigurationTest {
     @Test
     void theMetadataAndTheReferenceDescribeEachProperty() throws IOException {
         String json = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
-        String page = Files.readString(Path.of("../../docs/spring-boot-reference.md"));
+        String page = Files.readString(Path.of("../../docs/reference/spring-boot-reference.md"));
 
         assertThat(PropertyNames.all())
                 .contains("consenso.id", "consenso.autopilot.leave-timeout")

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the tutorial needs few types, and that the guides show one way for each job. */
 class OneWayTest {
-    private static final String OTHER_WAYS = "docs/other-ways.md";
+    private static final String OTHER_WAYS = "docs/reference/other-ways.md";
 
     /** These describe the other ways, or must be complete. */
     private static final Set<String> NO_GUIDES =
-            Set.of(OTHER_WAYS, "CHANGELOG.md", "docs/upgrading.md", "docs/coordination/replication-styles.md");
+            Set.of(OTHER_WAYS, "CHANGELOG.md", "docs/operate/upgrading.md", "docs/algorithms/replication-styles.md");
 
     @Test
     void theTutorialNeedsOnlyTheTwelveListedTypes() throws IOException {
-        List<String> listed = Page.read("docs/getting-started.md").rows("type").stream()
+        List<String> listed = Page.read("docs/learn/getting-started.md").rows("type").stream()
                 .map(row -> row.cell("type"))
                 .toList();
 

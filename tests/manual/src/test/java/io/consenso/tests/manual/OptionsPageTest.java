@@ -47,10 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that docs/options.md and docs/limits.md have the setters, defaults and limits of the code. */
+/** Checks that docs/reference/options.md and docs/reference/limits.md have the setters, defaults and limits of the code. */
 class OptionsPageTest {
-    private static final Page OPTIONS = Page.read("docs/options.md");
-    private static final Page LIMITS = Page.read("docs/limits.md");
+    private static final Page OPTIONS = Page.read("docs/reference/options.md");
+    private static final Page LIMITS = Page.read("docs/reference/limits.md");
     private static final List<Object> DEFAULTS = List.of(
             NodeOptions.defaults(),
             ReplicaOptions.defaults(),
@@ -119,11 +119,11 @@ class OptionsPageTest {
 
     @Test
     void theGuideHasEveryMethodOfTheBuilderOfReplicas() {
-        List<String> otherWays = Page.read("docs/other-ways.md").rows("other way").stream()
+        List<String> otherWays = Page.read("docs/reference/other-ways.md").rows("other way").stream()
                 .flatMap(row -> Stream.of(row.cell("other way").split(", ")))
                 .toList();
 
-        assertThat(Page.read("docs/using-a-replica.md").rows("builder method"))
+        assertThat(Page.read("docs/build/using-a-replica.md").rows("builder method"))
                 .map(row -> row.cell("builder method"))
                 .hasSameElementsAs(OptionTables.settersOf(Replica.Builder.class).stream()
                         .map(Method::getName)

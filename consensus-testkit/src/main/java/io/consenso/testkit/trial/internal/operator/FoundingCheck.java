@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Follows each storage from its first start on. Checks that a process begins to found a group, and that a second group is
- * formed, only under the conditions of "One group, never two" in docs/autopilot.md.
+ * formed, only under the conditions of "One group, never two" in docs/operate/autopilot.md.
  */
 public final class FoundingCheck {
     private static final long NEVER = Long.MAX_VALUE;

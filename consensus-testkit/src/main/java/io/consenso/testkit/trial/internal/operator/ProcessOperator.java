@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Starts and stops the processes of a group with an autopilot, and follows "When it waits" in docs/autopilot.md. It never
+ * Starts and stops the processes of a group with an autopilot, and follows docs/operate/incidents/autopilot-waits.md. It never
  * calls a replica, except to close it.
  */
 public final class ProcessOperator {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Tells from the disks whether a loss before the end of the founding has stopped a group, as docs/limits.md allows. */
+/** Tells from the disks whether a loss before the end of the founding has stopped a group, as docs/reference/limits.md allows. */
 record EarlyLoss(Group<?> group, EngineFactory<?> engine) {
     /** Returns whether the founding must begin again, or the group has no quorum without a founder that has no vote yet. */
     boolean hasStoppedGroup() {
