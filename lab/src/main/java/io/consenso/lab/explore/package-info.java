@@ -1,6 +1,26 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Enumerates faults in the phases of short scripts; see docs/internals/exploration.md. */
+/**
+ * Enumerates faults in the phases of short scripts; see docs/internals/exploration.md.
+ *
+ * <p><b>Phases.</b> The operator repeats each step of a script until it succeeds. A phase ends when:
+ *
+ * <ul>
+ *   <li>a step is done, the founders have agreed, or the version rises;
+ *   <li>a leader appends a membership, or a membership or a no-op is committed;
+ *   <li>a replica campaigns, is elected, hands over, or begins or ends the fetch of a snapshot;
+ *   <li>the runtime sends the first frame of a kind;
+ *   <li>a command is acknowledged after the script.
+ * </ul>
+ *
+ * <p>After three election timeouts without such an event, the run goes to the next phase in which a fault begins or
+ * ends.
+ *
+ * <p><b>Load.</b> Clients read on every replica when a phase begins and after each acknowledged command. With half of
+ * the seeds, they also write on every replica in every phase. With the others, they write only in phases that last at
+ * least 2 ms. With half of the seeds, the new replicas are 3 ms away from the founders. In a sixth of the cases, which
+ * have bit 10 of the seed set, the state is on disk, queries use views, and commands emit events and set timers.
+ */
 @NullMarked
 package io.consenso.lab.explore;
 

@@ -1,6 +1,21 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Builds one run from the plan of a trial and leads it through its phases. */
+/**
+ * Builds one run from the plan of a trial and leads it through its phases.
+ *
+ * <p>A disk can be lost from the first start on, so the runs vary the founding:
+ *
+ * <ul>
+ *   <li>Some schedules aim the loss at the founding, or at the start of a late founder.
+ *   <li>Half of the other runs found the group without their late founders, some of which then start with {@code join}.
+ *   <li>In some runs, only the first nodes found the group, and the first change adds the rest. Empty disks then start
+ *       with {@code join}.
+ * </ul>
+ *
+ * <p>The operator replaces a disk with {@code replaceLostStorage}, with {@code replaceStorage}, or by a removal and an
+ * addition. Sometimes the lost disk returns in place of the new one, or {@code wiped-disk} mounts an earlier disk of
+ * the node.
+ */
 @NullMarked
 package io.consenso.testkit.trial.internal.run;
 
