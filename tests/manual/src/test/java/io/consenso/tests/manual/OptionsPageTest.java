@@ -132,16 +132,17 @@ class OptionsPageTest {
     }
 
     @Test
-    void limitsWithAnOptionShowItsDefault() {
-        assertThat(LIMITS.rows("option"))
-                .filteredOn(limit -> !limit.cell("option").isEmpty())
+    void aLimitThatIsAnOptionShowsOnlyItsName() {
+        List<String> setters = OPTIONS.rows("setter").stream()
+                .map(row -> row.cell("setter").replaceFirst("\\(.*", ""))
+                .toList();
+
+        assertThat(LIMITS.rows("option")).isEmpty();
+        assertThat(LIMITS.rows("limit"))
+                .map(row -> row.cell("limit"))
+                .filteredOn(limit -> limit.matches(".*\\b[a-z]+[A-Z].*"))
                 .isNotEmpty()
-                .allSatisfy(limit -> assertThat(OPTIONS.rows("setter"))
-                        .filteredOn(row ->
-                                row.cell("setter").replaceFirst("\\(.*", "").equals(limit.cell("option")))
-                        .isNotEmpty()
-                        .allSatisfy(row -> assertThat(row.cell("default").split("; ", -1))
-                                .contains(limit.cell("limit").split("; ", -1))));
+                .isSubsetOf(setters);
     }
 
     @Test
