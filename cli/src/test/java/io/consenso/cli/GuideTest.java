@@ -40,11 +40,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the commands of docs/operate/administration.md against real nodes and compares their output. Comments in the guide start
- * and stop the nodes. In the output, a number matches any number, and three dots match any text.
+ * Runs the commands of docs/operate/administration.md and backups.md against real nodes and compares their output.
+ * Comments in a guide start and stop the nodes. In the output, a number matches any number, and three dots match any
+ * text.
  */
 class GuideTest {
     private static final Pattern STEP =
@@ -80,14 +81,14 @@ class GuideTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "paxos"})
+    @CsvSource({"administration, 20, raft", "administration, 20, paxos", "backups, 6, raft", "backups, 6, paxos"})
     @Tag("process")
-    void theGuideShowsWhatTheCommandsDo(String name) throws Exception {
+    void theGuideShowsWhatTheCommandsDo(String page, int stepsAbove, String name) throws Exception {
         engine = name.equals("raft") ? Raft.engine() : Paxos.engine();
-        String guide =
-                local(Files.readString(Path.of("../docs/operate/administration.md"))).replace("(raft)", "(" + name + ")");
+        Path file = Path.of("../docs/operate", page + ".md");
+        String guide = local(Files.readString(file)).replace("(raft)", "(" + name + ")");
         List<MatchResult> steps = STEP.matcher(guide).results().toList();
-        assertThat(steps).hasSizeGreaterThan(20);
+        assertThat(steps).hasSizeGreaterThan(stepsAbove);
         for (MatchResult step : steps) {
             if (step.group(1) != null) {
                 act(List.of(step.group(1).split(" ")));
