@@ -1,8 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Stores the logs of all groups of a process in one RocksDB database, and each snapshot in a file. One synced write can
- * serve several groups. Damaged data is reported, never ignored.
+ * Stores the logs and snapshots of all groups of a node in one directory. A journal makes each write durable, and one
+ * synced write can serve several groups. Entries that outlive the journal move to one RocksDB database. Each snapshot
+ * is a file. Damaged data is reported, never ignored. Start with {@link io.consenso.storage.rocksdb.RocksStorage}.
  */
 @NullMarked
 package io.consenso.storage.rocksdb;

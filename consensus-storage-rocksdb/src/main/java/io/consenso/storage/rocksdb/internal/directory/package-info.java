@@ -1,6 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Identifies and locks the directory of a storage, and marks its last acknowledged write. */
+/**
+ * Identifies and locks the directory of a storage, and marks its last acknowledged write. Start with {@code Identity}
+ * and {@code Mark}.
+ */
 @NullMarked
 package io.consenso.storage.rocksdb.internal.directory;
 

@@ -1,6 +1,9 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps the logs of all groups, and moves their entries from the journal to RocksDB. */
+/**
+ * Keeps the logs of all groups, and moves their entries from the journal to RocksDB. Start with {@code LogTable},
+ * {@code Checkpoint} and {@code Recovery}.
+ */
 @NullMarked
 package io.consenso.storage.rocksdb.internal.table;
 
