@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the relative links of the documents resolve, and that the README leads to every page. */
+/** Checks that the relative links of the documents resolve, and that the contents lead to every page. */
 class LinksTest {
     /** Matches the targets of inline links, of link definitions and of HTML attributes. */
     private static final Pattern LINK =
@@ -32,15 +32,15 @@ class LinksTest {
     }
 
     @Test
-    void theTableOfTheReadmeNamesEveryPage() throws IOException {
-        Set<String> named = Page.read("README.md").rows("read").stream()
-                .flatMap(row -> targets(row.cell("read")))
+    void theContentsNameEveryPage() throws IOException {
+        Set<String> named = targets(Page.read("docs/README.md").text())
+                .map(target -> Path.of("docs", target).normalize().toString().replace('\\', '/'))
                 .collect(toSet());
 
         assertThat(Page.all())
                 .map(Page::name)
                 .filteredOn(name -> !named.contains(name))
-                .containsExactly("README.md");
+                .containsExactly("README.md", "docs/README.md");
     }
 
     @Test
@@ -51,7 +51,7 @@ class LinksTest {
                 ## Twice
                 [a](#the-first-step-again) [b](#twice-1) [c](../README.md#the-counter) [d](https://example.com/x.md)
                 `[code](code.md)` [e](gone.md) [a link on
-                two lines](limits.md#gone) [f](#gone) ![g](gone.png) <img src="gone.svg"> [h](../../outside)
+                two lines](README.md#gone) [f](#gone) ![g](gone.png) <img src="gone.svg"> [h](../../outside)
 
                 [i]: defined.md
                 ```sh
@@ -62,7 +62,7 @@ class LinksTest {
         assertThat(broken(page))
                 .map(problem -> problem.substring("docs/page.md: ".length()))
                 .containsExactly(
-                        "gone.md", "limits.md#gone", "#gone", "gone.png", "gone.svg", "../../outside", "defined.md");
+                        "gone.md", "README.md#gone", "#gone", "gone.png", "gone.svg", "../../outside", "defined.md");
     }
 
     private static List<String> broken(Page page) {
