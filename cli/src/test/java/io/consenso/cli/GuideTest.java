@@ -196,14 +196,12 @@ class GuideTest {
     }
 
     private static void write(String address) throws Exception {
-        // tag::client[]
         try (Transport transport = NettyTransport.client(address);
                 Client client = Client.open(transport, "kv")) {
             Bytes reply = client.propose(Bytes.ofUtf8("hello")).get();
             Bytes state = client.query(Bytes.EMPTY).get();
             System.out.println(reply.toUtf8() + " " + state.toUtf8());
         }
-        // end::client[]
     }
 
     private Replica.Builder replica(String id, List<String> peers) throws IOException {

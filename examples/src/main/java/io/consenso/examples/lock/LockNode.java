@@ -74,7 +74,6 @@ final class LockNode {
             continueFirstRelease(network);
             return;
         }
-        // tag::start[]
         CoordinationMachine machine = new CoordinationMachine();
         try (var node = Node.start(NettyTransport.bind(network), RocksStorage.at(settings.data()));
                 var replica = node.replica("locks")
@@ -85,7 +84,6 @@ final class LockNode {
                         replica, machine, CoordinationOptions.of(self).withLease(settings.lease()))) {
             takeTurns(coordination.lock("file"));
         }
-        // end::start[]
     }
 
     /** Release 0.1 gave its storage and its group the name of the cluster. */

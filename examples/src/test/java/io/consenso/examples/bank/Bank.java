@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-// tag::bank[]
 /** A bank with ten accounts. Each has 100 coins at first. */
 class Bank implements StateMachine {
     private final Map<String, Long> accounts = new TreeMap<>();
@@ -76,4 +75,3 @@ class Bank implements StateMachine {
         return accounts.values();
     }
 }
-// end::bank[]
