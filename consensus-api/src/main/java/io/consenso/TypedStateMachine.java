@@ -37,7 +37,7 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         return schema;
     }
 
-    /** Returns the effects, for {@link #sessionExpired}. Without a replica, as in a unit test, they are dropped with a warning. */
+    /** Returns the effects, for {@link #sessionExpired}. Without a replica, they are dropped with a warning. */
     protected final Effects effects() {
         return effects;
     }

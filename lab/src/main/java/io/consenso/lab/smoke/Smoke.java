@@ -28,6 +28,7 @@ import io.consenso.lab.smoke.ledger.LedgerPowerScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -61,6 +62,9 @@ public final class Smoke implements Callable<Integer> {
             names = "--short",
             description = "Runs each scenario with one engine, and leaves out the long ones unless named.")
     private boolean isShort;
+
+    @Option(names = "--without", description = "Leaves out the scenarios whose names contain this text, unless named.")
+    private List<String> without = new ArrayList<>();
 
     @Parameters(index = "0", hidden = true, description = "The script that starts a node.")
     private Path launcher;
@@ -138,7 +142,9 @@ public final class Smoke implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Protocol> protocols = Protocol.allNamed(engine);
         List<Scenario> scenarios = scenarios().stream()
-                .filter(scenario -> scenario.name().contains(part))
+                .filter(scenario -> part.isEmpty()
+                        ? without.stream().noneMatch(scenario.name()::contains)
+                        : scenario.name().contains(part))
                 .toList();
         if (scenarios.isEmpty()) {
             throw new IllegalArgumentException("no scenario contains '" + part + "' in its name");
