@@ -11,11 +11,18 @@ import io.consenso.lab.process.Scenario;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A follower of the ledger loses its power at a step of a capture, or of the installation of a snapshot. A step is a change
@@ -32,6 +39,9 @@ public final class LedgerPowerScenario implements Scenario {
 
     /** Each snapshot adds files, and each file adds steps. In one group, the procedure would grow faster than it is tried. */
     private static final int STEPS_PER_GROUP = 5;
+
+    /** A group mostly waits. */
+    private static final int GROUPS_AT_ONCE = 2;
 
     /** After this time, a peer no longer keeps its log for a fetch. */
     private static final Duration LOG_KEPT = Duration.ofMillis(10_500);
@@ -52,8 +62,22 @@ public final class LedgerPowerScenario implements Scenario {
 
     @Override
     public void run(Path launcher, Protocol protocol, Path data) throws Exception {
-        cut("a capture", Steps::failsInCapture, launcher, protocol, data.resolve("capture"));
-        cut("an installation", Steps::failsInInstallation, launcher, protocol, data.resolve("installation"));
+        cut(new Cuts("a capture", Steps::failsInCapture, launcher, protocol, data.resolve("capture")));
+        cut(new Cuts("an installation", Steps::failsInInstallation, launcher, protocol, data.resolve("installation")));
+    }
+
+    private void cut(Cuts cuts) throws Exception {
+        if (isEachStep) {
+            int missed = cuts.atEachStep();
+            require(missed > STEPS_MIN, "the power did not fail at step " + missed + " of " + cuts.name());
+            print("  the power failed at each of %d steps of %s", missed - 1, cuts.name());
+        } else {
+            int step = 1 + ThreadLocalRandom.current().nextInt(STEPS_MIN);
+            require(
+                    cuts.inOneGroup(step, 1).isEmpty(),
+                    "the power did not fail at step " + step + " of " + cuts.name());
+            print("  the power failed at step %d of %s", step, cuts.name());
+        }
     }
 
     private interface Procedure {
@@ -61,29 +85,53 @@ public final class LedgerPowerScenario implements Scenario {
         boolean failsAt(Steps steps, int step) throws Exception;
     }
 
-    private void cut(String name, Procedure procedure, Path launcher, Protocol protocol, Path data) throws Exception {
-        int step = isEachStep ? 0 : ThreadLocalRandom.current().nextInt(STEPS_MIN);
-        boolean hasFailed;
-        do {
-            try (var nodes = new LedgerNodes(
-                    launcher, protocol, Files.createDirectories(data.resolve("from-" + step)), 1_000_000)) {
+    /** Cuts the power at steps of one procedure, which count from 1. */
+    private record Cuts(String name, Procedure procedure, Path launcher, Protocol protocol, Path data) {
+        /** Returns the first step that the procedure did not reach. */
+        int atEachStep() throws InterruptedException, ExecutionException {
+            AtomicInteger next = new AtomicInteger(1);
+            Callable<Integer> groups = () -> {
+                OptionalInt missed;
+                do {
+                    missed = inOneGroup(next.getAndAdd(STEPS_PER_GROUP), STEPS_PER_GROUP);
+                } while (missed.isEmpty());
+                return missed.getAsInt();
+            };
+            ExecutorService threads = Executors.newFixedThreadPool(GROUPS_AT_ONCE);
+            try {
+                int first = Integer.MAX_VALUE;
+                for (Future<Integer> missed : threads.invokeAll(Collections.nCopies(GROUPS_AT_ONCE, groups))) {
+                    first = Math.min(first, missed.get());
+                }
+                return first;
+            } finally {
+                threads.shutdown();
+            }
+        }
+
+        /** Tries some steps in a new group. Returns the first one that the procedure did not reach, if there is one. */
+        OptionalInt inOneGroup(int first, int count) {
+            int step = first - 1;
+            boolean hasFailed;
+            Path directory = data.resolve("from-" + first);
+            try (var nodes = new LedgerNodes(launcher, protocol, Files.createDirectories(directory), 1_000_000)) {
                 nodes.start();
                 // An order that fired would add the steps of its log entry.
                 try (var audit = new LedgerAudit(nodes, Duration.ofDays(1))) {
                     audit.start(0);
-                    var steps = new Steps(nodes, audit, data.resolve("armed").toAbsolutePath());
+                    var steps =
+                            new Steps(nodes, audit, directory.resolve("armed").toAbsolutePath());
                     do {
                         hasFailed = procedure.failsAt(steps, ++step);
-                    } while (isEachStep && hasFailed && step % STEPS_PER_GROUP != 0);
+                    } while (hasFailed && step + 1 < first + count);
                     steps.restart(0);
                     audit.finish();
                 }
             } catch (Exception e) {
                 throw new IllegalStateException("at or before step " + step + " of " + name + ": " + e, e);
             }
-        } while (isEachStep && hasFailed);
-        require(hasFailed || step > STEPS_MIN, "the power did not fail at step " + step + " of " + name);
-        print("  the power failed at %s of %s", isEachStep ? "each of " + (step - 1) + " steps" : "step " + step, name);
+            return hasFailed ? OptionalInt.empty() : OptionalInt.of(step);
+        }
     }
 
     /**
