@@ -96,11 +96,11 @@ final class Execution {
     }
 
     /**
-     * Selects at most twice as many requests as the state machine executed in the last call. It would probably not
-     * execute more, and decoding them would be wasted work.
+     * Selects about twice as many requests as the state machine executed in the last call. It would probably not
+     * execute more, and decoding them would be wasted work. One more lets the batches grow if it executes half of them.
      */
     private List<Offer> offers(Work work, long timeMillis, List<Command> requests) throws MalformedFrameException {
-        int offeredMax = Math.min(OFFERED_MAX, 2 * takenLast);
+        int offeredMax = Math.min(OFFERED_MAX, 2 * takenLast + 1);
         Map<Long, Long> last = new HashMap<>();
         List<Offer> offers = new ArrayList<>();
         for (CommandBlock block : work.blocks()) {

@@ -36,6 +36,7 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
     private final Map<PeerId, List<String>> executed = new HashMap<>();
     private Consumer<Command> beforeExecution = request -> {};
     private int atOnce = 1;
+    private boolean executesHalf;
     private boolean changesAtExpiry;
 
     /**
@@ -58,7 +59,8 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         public List<Executed> execute(List<Command> requests) {
             List<Executed> outcomes = new ArrayList<>();
             int size = size();
-            for (Command request : requests.subList(0, Math.min(atOnce, requests.size()))) {
+            int count = executesHalf ? (requests.size() + 1) / 2 : Math.min(atOnce, requests.size());
+            for (Command request : requests.subList(0, count)) {
                 beforeExecution.accept(request);
                 String text = request.payload().toUtf8();
                 executed(peer).add(text);
@@ -151,6 +153,17 @@ class ReplicaPrimaryTest extends ReplicaStyleTest<ReplicaPrimaryTest.Primary> {
         answers.forEach(this::await);
         assertThat(cluster.status(primary).commitIndex() - before).isLessThan(12);
         assertThat(assertAllAgree()).hasSize(503);
+    }
+
+    @Test
+    void entriesGrowAlthoughTheMachineExecutesOnlyHalfOfTheRequests() {
+        executesHalf = true;
+        PeerId primary = start(3, 1);
+        long before = cluster.status(primary).commitIndex();
+        List<CompletableFuture<Bytes>> answers =
+                IntStream.range(0, 200).mapToObj(i -> send(primary, "c" + i)).toList();
+        answers.forEach(this::await);
+        assertThat(cluster.status(primary).commitIndex() - before).isLessThan(40);
     }
 
     /**
