@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a command can cause besides its reply. The effects of a command that throws are discarded. Timers and recent events
  * are part of the snapshots.
@@ -38,7 +40,21 @@ public interface Effects {
 
     /**
      * Adds a value to the digest that the replicas compare. Pass what a command writes, and a replica that writes
-     * something else is found before a reply shows it.
+     * something else is found before a reply shows it. The order of the calls does not count.
      */
     void digest(Bytes change);
+
+    /**
+     * Adds a write to the digest that the replicas compare, like {@link #digest}. Only the last write of a command to each
+     * row counts, and a report of a difference shows the row.
+     *
+     * @param value null if the row is deleted
+     */
+    default void digestRow(String table, Bytes key, @Nullable Bytes value) {
+        digest(Bytes.ofUtf8((value == null ? "-" : "+") + table));
+        digest(key);
+        if (value != null) {
+            digest(value);
+        }
+    }
 }

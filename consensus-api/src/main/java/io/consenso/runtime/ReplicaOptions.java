@@ -459,7 +459,8 @@ public final class ReplicaOptions {
 
         /**
          * Sets whether this replica halts if a majority has other results than it has. By default, it does if the state
-         * machine is typed, lies on disk, or has views or effects. Otherwise it only reports the difference.
+         * machine is typed, lies on disk, or has views or effects. Otherwise it is only not ready. Any replica halts if its
+         * log gives other outcomes after a start than the acknowledged ones. With false, it only reports all differences.
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);

@@ -10,7 +10,7 @@ final class FeatureMutants {
     private FeatureMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(files(), timers(), feed(), views(), digests())
+        return Stream.of(files(), timers(), feed(), views(), digests(), seals())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -172,8 +172,8 @@ final class FeatureMutants {
                 mutant(
                         "replies-not-digested",
                         "The digest covers the replies.",
-                        "MachineCalls",
-                        "digest.add(reply);",
+                        "OutcomeRecorder",
+                        "digest.add(hash);",
                         ""),
                 mutant(
                         "digest-not-in-snapshots",
@@ -190,14 +190,25 @@ final class FeatureMutants {
                 mutant(
                         "odd-replica-goes-on",
                         "An outvoted replica halts.",
-                        "DivergenceSearch",
-                        "if (halts && divergence.isOutvoted()",
-                        "if (!halts && divergence.isOutvoted()"),
+                        "Dispute",
+                        "stops && lost.isPresent() && (inherited.isEmpty() || isSettled)",
+                        "false"),
                 mutant(
                         "whole-states-not-compared",
                         "A check compares the digests of the whole states.",
                         "StateCheck",
                         "ByteBuffer.wrap(value).getInt()",
                         "0"));
+    }
+
+    private static List<Mutant> seals() {
+        return List.of(
+                mutant("seal-not-compared", "A replica compares its outcomes with the seals.", "Outcomes", "seals.check(seal);", "").foundBy("SealTest#theMessageShowsTheRowThatDiffers"),
+                mutant("idle-end-not-sealed", "An idle leader seals its last outcomes.", "IdleSeal", "&& !ordering.proposeSeal(engine)", "").foundBy("SealTest#aSoleMemberStops"),
+                mutant("sealed-before-compared", "A leader seals only after it has applied the seals of earlier leaders.", "Seals", "appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) &&", "").foundBy("SealTest#aSoleMemberStopsInMultiPaxos"),
+                mutant("replays-outvote", "Replays alone are no majority.", "Opinions", "(countsReplays || !report.getReplays())", "true").foundBy("SealTest#twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog"),
+                mutant("copy-votes", "A copy is no second opinion.", "Opinions", "reportOf(member).getCopiedAt() == 0", "true").foundBy("DisputeTest#aCopyThatNoCheckHasConfirmedIsNoSecondOpinionOnTheState"),
+                mutant("disputed-state-given", "A disputed replica gives no snapshots.", "DigestComparison", "features.outcomes().trust().isUndisputed()", "true").foundBy("DisputeTest#aCopyIsNoSecondOpinionAndHealthShowsTheDifference"),
+                mutant("verdict-not-stored", "A verdict outlives restarts.", "Dispute", "stored.setVerdict(lost.map(Dispute::encode));", "").foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"));
     }
 }

@@ -11,7 +11,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.LengthPrefixed;
-import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
@@ -60,7 +60,7 @@ final class Applier {
     private final Runnable wake;
     private final Version supported;
     private final MachineCalls calls;
-    private final RunningDigest digest;
+    private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
     private final @Nullable DiskState disk;
 
@@ -73,7 +73,9 @@ final class Applier {
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
 
+    private boolean isOnlySeal;
     private boolean isCheck;
+    private boolean isReplayedCheck;
 
     /**
      * @param wake called when the loop lane has something to send
@@ -95,9 +97,9 @@ final class Applier {
         this.wake = wake;
         supported = context.version();
         machine = replication.state();
-        digest = features.digest();
+        outcomes = features.outcomes();
         effects = features.effects();
-        calls = new MachineCalls(context, replication, digest, effects);
+        calls = new MachineCalls(context, replication, outcomes, effects);
         disk = machine.feature(DiskState.class).orElse(null);
         preparation = replication.newPreparation(sessions, context.options());
     }
@@ -118,7 +120,7 @@ final class Applier {
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
         sessions.restore(header);
-        digest.restore(header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty());
+        outcomes.restore(index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
         if (effects != null) {
             effects.restore(header, index);
         } else if (header.getTimersCount() > 0) {
@@ -129,6 +131,7 @@ final class Applier {
 
     /**
      * Applies a COMMANDS entry, and completes the proposals of this replica in it. Entries must be applied in order.
+     * A replica that may not serve applies no entry whose replies a caller awaits here; it stalls instead.
      *
      * @param announce lets the status show the entry. Called before the first future completes, which is before the
      *     end of the entry if its replies are large
@@ -138,7 +141,13 @@ final class Applier {
         if (batch.style() != replication.style()) {
             replication.requireSame(batch.style(), "entry " + entry.index());
         }
+        if (!outcomes.beginEntry(batch.seal()) && batch.blocks().stream().anyMatch(this::isAwaitedHere)) {
+            outcomes.stall();
+            return;
+        }
+        isOnlySeal = batch.blocks().isEmpty() && !batch.seal().isEmpty();
         isCheck = batch.isCheck();
+        isReplayedCheck = isCheck && outcomes.replay().covers(entry.index(), batch.timeMillis());
         if (effects != null) {
             effects.beginEntry(entry.index());
         }
@@ -173,13 +182,28 @@ final class Applier {
         if (disk != null) {
             disk.entryApplied();
         }
+        outcomes.endEntry(entry.index(), timeMillis);
         announce.accept(entry);
         answers.deliver();
+    }
+
+    private boolean isAwaitedHere(CommandBlock block) {
+        return block.open().isEmpty() && (block.session() == own.id() || remote.hasOwner(block.session()));
+    }
+
+    /** Returns whether the last COMMANDS entry has nothing but a seal. */
+    boolean isOnlySeal() {
+        return isOnlySeal;
     }
 
     /** Returns whether the last COMMANDS entry asks for a check of the state. */
     boolean isCheck() {
         return isCheck;
+    }
+
+    /** Returns whether that check is from before the start, when the others may have run another build. */
+    boolean isReplayedCheck() {
+        return isReplayedCheck;
     }
 
     /** Returns when the next timer is due by the wall clock: {@link Long#MAX_VALUE} if there is none. */
@@ -225,12 +249,7 @@ final class Applier {
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
         }
-        Version raised = version.union(batch.version().orElseThrow());
-        // Builds of the application may have given different replies while they were mixed.
-        boolean isNewBuild = raised.application() > version.application();
-        if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(version))) {
-            digest.begin();
-        }
+        outcomes.raise(version, version.union(batch.version().orElseThrow()));
         raise(batch.version().orElseThrow(), atIndex);
         batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
         wake.run();
@@ -444,7 +463,7 @@ final class Applier {
         if (identity.groupId() != 0) {
             header.setIdentity(IdentityCodec.encode(identity));
         }
-        digest.capture().ifPresent(header::setDigest);
+        outcomes.digest().capture().ifPresent(header::setDigest);
         if (effects != null) {
             effects.capture(header);
         }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.runtime.internal.digest.Outcomes;
+import io.consenso.runtime.internal.digest.Replay;
+import io.consenso.runtime.internal.digest.Trust;
 import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
@@ -53,6 +56,7 @@ public final class ApplyLane {
     private final Installation installation;
     private final QueryRunner queries;
     private final StateFeatures features;
+    private final Trust trust;
     private final TimerAlarm alarm;
     private final SnapshotTrigger trigger;
     private final LogTail tail;
@@ -89,6 +93,15 @@ public final class ApplyLane {
         /** A check has digested the whole state. Any thread. */
         void digested(long index, int digest, boolean isCanonical);
 
+        /** The snapshot of a peer at this index has replaced the state. */
+        void copied(long index);
+
+        /** A mismatch with the seals has begun or ended. */
+        void mismatchChanged();
+
+        /** Returns whether a replica at this index has caught up. */
+        boolean hasCaughtUp(long index);
+
         /** The state machine applies nothing any more. */
         void stopped(ConsensusException.Halted reason);
     }
@@ -107,7 +120,10 @@ public final class ApplyLane {
         host = context.node().host();
         lane = context.host().lane(context.name() + "-apply");
         alarm = new TimerAlarm(host, lane, events::wake);
-        features = new StateFeatures(context, replication, alarm, new FromCheck());
+        Replay replay = new Replay(tail.lastIndex(), host.wallMillis(), events::hasCaughtUp);
+        Outcomes outcomes = new Outcomes(context, replay, events::mismatchChanged);
+        trust = outcomes.trust();
+        features = new StateFeatures(context, replication, outcomes, alarm, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
@@ -125,7 +141,7 @@ public final class ApplyLane {
     }
 
     private boolean mayCapture() {
-        return !isEnding() && position.index() > 0 && !features.check().holdsSnapshot();
+        return !isEnding() && position.index() > 0 && !features.check().holdsSnapshot() && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested());
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
@@ -202,6 +218,15 @@ public final class ApplyLane {
         committed = position.index();
         isPaused = false;
         tasks.handOver(this::serveGranted);
+    }
+
+    /** Goes on with what the {@link Trust} has held back. Any thread. */
+    public void trustChanged() {
+        if (committed > 0) {
+            schedule();
+        } else {
+            tasks.handOver(this::serveGranted);
+        }
     }
 
     /** Answers the queries after the entry at {@code atIndex} is applied. Any thread. */
@@ -313,6 +338,13 @@ public final class ApplyLane {
                     return;
                 }
                 apply(entries.get(i));
+                if (trust.isStalled()) {
+                    return;
+                }
+            }
+            if (entries.size() == 1 && entries.get(0).kind() == Entry.Kind.COMMANDS && applier.isOnlySeal()) {
+                tasks.leaveUnmeasured();
+                trigger.disregardLast();
             }
             features.publish(position.index());
             alarm.set(applier.timerDueMillis());
@@ -342,6 +374,9 @@ public final class ApplyLane {
         tasks.stepBegins(start);
         if (entry.kind() == Entry.Kind.COMMANDS) {
             requests.batch(() -> applier.apply(entry, announcing));
+            if (trust.isStalled()) {
+                return;
+            }
             latency.recordNanos(host.nanoTime() - start);
         }
         capture.applied(entry);
@@ -350,7 +385,7 @@ public final class ApplyLane {
         }
         features.digest().reached(entry.index(), start);
         if (entry.kind() == Entry.Kind.COMMANDS && applier.isCheck() && replication.style() != Style.WITNESS) {
-            features.check().begin(entry.index(), trigger.isInProgress());
+            features.check().begin(entry.index(), applier.isReplayedCheck(), trigger.isInProgress());
         }
     }
 
@@ -359,13 +394,13 @@ public final class ApplyLane {
     }
 
     private void serveGranted() {
-        if (!isPaused && !installation.isWaiting()) {
+        if (!isPaused && !installation.isWaiting() && trust.mayServe()) {
             queries.serveUpTo(position.index());
         }
     }
 
     private void executeIfDue() {
-        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > position.index()) {
+        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > position.index() || !trust.mayServe()) {
             return;
         }
         Waiting waiting = toExecute.get();
@@ -395,6 +430,7 @@ public final class ApplyLane {
 
         @Override
         public void restored() {
+            events.copied(position.index());
             applier.answerFromRestored();
             replyExpiry.arm();
             alarm.set(applier.timerDueMillis());

@@ -20,6 +20,9 @@ final class ApplyTasks {
     /** Whether the last task was short. */
     private volatile boolean isQuick = true;
 
+    /** Apply lane only. */
+    private boolean isUnmeasured;
+
     private volatile long busySinceNanos = Long.MAX_VALUE;
     private volatile boolean isClosed;
 
@@ -38,7 +41,8 @@ final class ApplyTasks {
             busySinceNanos = start;
             task.run();
             busySinceNanos = Long.MAX_VALUE;
-            isQuick = host.nanoTime() - start < QUICK_NANOS;
+            isQuick = isUnmeasured ? isQuick : host.nanoTime() - start < QUICK_NANOS;
+            isUnmeasured = false;
         });
     }
 
@@ -78,6 +82,11 @@ final class ApplyTasks {
             task.run();
             afterHandedOver.run();
         }
+    }
+
+    /** Notes that the task in progress does not call the state machine, so its duration says nothing about the next. */
+    void leaveUnmeasured() {
+        isUnmeasured = true;
     }
 
     /** Notes that the task in progress, which must be one of {@link #timed}, begins its next step. */

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.apply;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
-import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
@@ -24,7 +24,7 @@ final class CommandEffects implements Effects {
 
     private final Style style;
     private final Feed feed;
-    private final RunningDigest digest;
+    private final Outcomes outcomes;
     private final Timers timers = new Timers();
 
     // Of the current entry.
@@ -37,12 +37,11 @@ final class CommandEffects implements Effects {
     private final List<Bytes> events = new ArrayList<>();
     private long eventBytes;
     private final ArrayDeque<Runnable> undo = new ArrayDeque<>();
-    private long digestBefore;
 
-    CommandEffects(Style style, Feed feed, RunningDigest digest) {
+    CommandEffects(Style style, Feed feed, Outcomes outcomes) {
         this.style = style;
         this.feed = feed;
-        this.digest = digest;
+        this.outcomes = outcomes;
     }
 
     Feed feed() {
@@ -67,7 +66,6 @@ final class CommandEffects implements Effects {
     /** Allows effects on this thread until {@link #end}. */
     void begin() {
         caller = Thread.currentThread();
-        digestBefore = digest.mark();
     }
 
     /** Keeps or discards the effects of the call. */
@@ -75,7 +73,7 @@ final class CommandEffects implements Effects {
         caller = null;
         if (!hasReturned) {
             undo.forEach(Runnable::run);
-            digest.reset(digestBefore);
+            outcomes.calls().discard();
         } else if (!events.isEmpty()) {
             feed.add(index, eventCount, events);
             eventCount += events.size();
@@ -96,7 +94,7 @@ final class CommandEffects implements Effects {
         }
         events.add(event);
         eventBytes += event.length() + EVENT_OVERHEAD_BYTES;
-        digest.add(event);
+        outcomes.calls().event(event);
     }
 
     @Override
@@ -107,27 +105,35 @@ final class CommandEffects implements Effects {
         }
         String stored = Timers.storedName(name);
         put(stored, timers.create(stored, atMillis, command));
-        digest.add(atMillis);
-        digest.add(command);
+        outcomes.calls().timerSet(stored, atMillis, command);
     }
 
     @Override
     public boolean cancel(String name) {
         requireCall();
-        return put(Timers.storedName(name), null);
+        String stored = Timers.storedName(name);
+        boolean wasSet = put(stored, null);
+        outcomes.calls().timerCancelled(stored, wasSet);
+        return wasSet;
     }
 
     private boolean put(String name, Timers.@Nullable Timer timer) {
         Timers.Timer former = timers.put(name, timer);
         undo.push(() -> timers.put(name, former));
-        digest.add(name.hashCode());
         return former != null;
     }
 
     @Override
     public void digest(Bytes change) {
         if (isInCall()) {
-            digest.add(change);
+            outcomes.calls().change(change);
+        }
+    }
+
+    @Override
+    public void digestRow(String table, Bytes key, @Nullable Bytes value) {
+        if (isInCall()) {
+            outcomes.calls().row(table, key, value);
         }
     }
 

@@ -5,7 +5,7 @@ package io.consenso.runtime.internal.apply;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
-import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Reply;
 import io.consenso.spi.Entry;
@@ -21,18 +21,18 @@ final class MachineCalls {
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
-    private final RunningDigest digest;
+    private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
     private boolean hasRejected;
 
     MachineCalls(
             ReplicaContext context,
             ReplicationStyle replication,
-            RunningDigest digest,
+            Outcomes outcomes,
             @Nullable CommandEffects effects) {
         this.context = context;
         this.replication = replication;
-        this.digest = digest;
+        this.outcomes = outcomes;
         this.effects = effects;
     }
 
@@ -61,16 +61,19 @@ final class MachineCalls {
      * replicas would halt at this entry again after each restart.
      */
     Reply apply(Command command, Bytes companion) {
+        Reply reply = call(command, companion);
+        outcomes.calls().end(command.payload(), reply);
+        return reply;
+    }
+
+    private Reply call(Command command, Bytes companion) {
         beginEffects();
         try {
             Bytes reply = Objects.requireNonNull(replication.apply(command, companion), "the reply is null");
             endEffects(true);
-            digest.add(reply);
             return Reply.of(reply);
         } catch (Exception e) {
             endEffects(false);
-            // Without the message, which a new build of the application or of the JVM may word differently.
-            digest.add(-1);
             // A Rejected is the state machine's normal way to refuse.
             if (!hasRejected && !(e instanceof ConsensusException.Rejected)) {
                 hasRejected = true;
@@ -94,9 +97,11 @@ final class MachineCalls {
             endEffects(false);
             LOG.warn("{}: the state machine's {}() threw at entry {}", context.name(), method, index, e);
         }
+        outcomes.calls().end(method);
     }
 
     private void beginEffects() {
+        outcomes.calls().begin();
         if (effects != null) {
             effects.begin();
         }

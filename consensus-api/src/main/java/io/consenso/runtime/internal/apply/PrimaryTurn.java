@@ -27,6 +27,7 @@ public final class PrimaryTurn implements EntryMaker {
     private Stage stage = Stage.FREE;
     private Optional<PreparedEntry> executed = Optional.empty();
     private Bytes proposed = Bytes.EMPTY;
+    private Bytes seal = Bytes.EMPTY;
     private long inFlight;
 
     /** Commands that were taken for the last entry but did not fit into it. */
@@ -79,6 +80,7 @@ public final class PrimaryTurn implements EntryMaker {
 
     private void execute(long atIndex, Work work) {
         stage = Stage.EXECUTING;
+        seal = work.seal();
         long leadership = leaderships;
         executor.execute(atIndex, work, prepared -> {
             if (leadership == leaderships) {
@@ -99,7 +101,7 @@ public final class PrimaryTurn implements EntryMaker {
         if (prepared.blocks().isEmpty()) {
             return Optional.empty();
         }
-        Bytes payload = EntryCodec.encode(style, prepared);
+        Bytes payload = EntryCodec.encode(style, prepared, seal);
         if (style == Style.PASSIVE) {
             stage = Stage.PROPOSED;
             proposed = payload;

@@ -115,6 +115,11 @@ public final class StateCapture {
         return members.orElseGet(events::founders);
     }
 
+    /** Returns whether a caller, a peer or the storage waits for a snapshot. */
+    boolean isRequested() {
+        return !checkpoints.isEmpty();
+    }
+
     /** Captures the state as soon as at least one entry is applied. */
     void checkpoint(CompletableFuture<SnapshotMeta> future) {
         checkpoints.add(future);

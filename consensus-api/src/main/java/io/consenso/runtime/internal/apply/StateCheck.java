@@ -46,6 +46,7 @@ public final class StateCheck {
     private volatile long wanted;
 
     private volatile boolean holdsSnapshot;
+    private volatile long repeated;
 
     /** No check up to this entry will begin any more. */
     private volatile long passedIndex;
@@ -85,7 +86,7 @@ public final class StateCheck {
         } else if (last.getIndex() > index) {
             reply.setProblem("a newer check has begun");
         } else if (passedIndex >= index) {
-            reply.setProblem("it has skipped that entry by a snapshot, or the entry is no check");
+            reply.setProblem("it has skipped that entry by a snapshot or a restart, or the entry is no check");
         }
         return reply.build();
     }
@@ -100,8 +101,16 @@ public final class StateCheck {
         return holdsSnapshot;
     }
 
-    /** Begins a check of the current state, which is at this index. */
-    void begin(long index, boolean isCapturing) {
+    /** Lets the check at this entry run again in a replay, to see whether the state still differs. Any thread. */
+    public void repeat(long index) {
+        repeated = index;
+    }
+
+    /** Begins a check of the current state, which is at this index. Skips an old one, unless it is to be repeated. */
+    void begin(long index, boolean isReplayed, boolean isCapturing) {
+        if (isReplayed && index != repeated) {
+            return;
+        }
         wanted = index;
         CompletableFuture<Long> begun;
         Host.Lane digesting;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Apply lane only, unless a method is public.
  */
 public final class StateFeatures {
-    private final RunningDigest digest = new RunningDigest();
+    private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
     private final Optional<Views> views;
     private final boolean isAny;
@@ -26,12 +27,13 @@ public final class StateFeatures {
     private final TimerAlarm alarm;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
-    StateFeatures(ReplicaContext context, ReplicationStyle replication, TimerAlarm alarm, StateCheck.Events events) {
+    StateFeatures(ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, TimerAlarm alarm, StateCheck.Events events) {
+        this.outcomes = outcomes;
         ReplicatedState state = replication.state();
         Optional<EffectSource> source = state.feature(EffectSource.class);
         effects = source.isEmpty()
                 ? null
-                : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), digest));
+                : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), outcomes));
         views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
         isAny = source.isPresent()
                 || views.isPresent()
@@ -51,7 +53,11 @@ public final class StateFeatures {
     }
 
     public RunningDigest digest() {
-        return digest;
+        return outcomes.digest();
+    }
+
+    public Outcomes outcomes() {
+        return outcomes;
     }
 
     public StateCheck check() {
@@ -101,7 +107,7 @@ public final class StateFeatures {
 
     /** Reports to the feed and to the check that the state is at this entry. */
     void publish(long index) {
-        if (effects != null) {
+        if (effects != null && outcomes.trust().mayServe()) {
             effects.feed().publish(index);
         }
         check.passed(index);

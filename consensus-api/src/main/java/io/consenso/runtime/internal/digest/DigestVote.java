@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
+import java.util.function.ToLongFunction;
 import io.consenso.Divergence;
 import io.consenso.PeerId;
 import java.util.ArrayList;
@@ -16,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which replicas differ, by one kind of digest. A digest is right if a majority of the voters with a state has it
- * at the same entry. Loop lane only.
+ * Decides which replicas differ, by one kind of digest. A digest is right if it has, at the same entry, the votes of a
+ * majority of the voters with a state. Loop lane only.
  */
 final class DigestVote {
     private final PeerId self;
@@ -25,19 +26,51 @@ final class DigestVote {
     private final Map<PeerId, Digests> reports = new TreeMap<>();
     private final Map<PeerId, Digests> samples = new TreeMap<>();
     private final Map<PeerId, Divergence> verdicts = new TreeMap<>();
+    private final ToLongFunction<Collection<PeerId>> votes;
+    private long confirmedAt;
 
-    DigestVote(PeerId self, boolean isOfState) {
+    /** @param votes returns how many votes these voters have, if they agree */
+    DigestVote(PeerId self, boolean isOfState, ToLongFunction<Collection<PeerId>> votes) {
         this.self = self;
+        this.votes = votes;
         this.isOfState = isOfState;
     }
 
-    /** Replaces what is known of a member. A replica without digests has started anew. */
+    /** Replaces what is known of a member. A peer without digests has started anew. */
     void report(PeerId member, Digests digests) {
         reports.put(member, digests);
         samples.remove(member);
-        if (digests.isEmpty()) {
+        if (digests.isEmpty() && !member.equals(self)) {
             verdicts.remove(member);
         }
+    }
+
+    /** Takes over a verdict that a member has stored against itself. */
+    void adopt(Divergence verdict) {
+        if (verdict.isOfState() == isOfState && !isOutvoted(verdict.replica())) {
+            verdicts.put(verdict.replica(), verdict);
+        }
+    }
+
+    /** Forgets all about a member whose state is replaced. */
+    void forget(PeerId member) {
+        reports.remove(member);
+        samples.remove(member);
+        verdicts.remove(member);
+    }
+
+    /** Returns the last entry at which a majority had the digest of this replica in the last judgement, or 0. */
+    long confirmedAt() {
+        return confirmedAt;
+    }
+
+    /** Returns whether all these members have reported the last digest of this replica. */
+    boolean isUnanimous(Set<PeerId> members) {
+        Digests own = reports.getOrDefault(self, Digests.NONE);
+        return !own.isEmpty()
+                && members.stream()
+                        .map(member -> reports.getOrDefault(member, Digests.NONE).at(own.last()))
+                        .allMatch(own.at(own.last())::equals);
     }
 
     /** Keeps a single digest that differs, in case the member sends no report. */
@@ -95,29 +128,37 @@ final class DigestVote {
                 compare(peer, digests, own, Math.min(own.last(), digests.last()), false, isFinal);
             }
         });
+        confirmedAt = 0;
         for (long index :
                 reports.values().stream().map(Digests::last).sorted().distinct().toList()) {
-            majorityAt(index, voters)
-                    .ifPresent(right ->
-                            reports.forEach((peer, digests) -> compare(peer, digests, right, index, true, true)));
+            majorityAt(index, voters).ifPresent(right -> {
+                reports.forEach((peer, digests) -> compare(peer, digests, right, index, true, true));
+                confirmedAt = own.at(index).equals(right.at(index)) ? index : confirmedAt;
+            });
         }
         if (isOutvoted(self)) {
             verdicts.values().removeIf(verdict -> !verdict.isOutvoted());
+        } else if (!isOfState) {
+            // The digest covers all earlier entries, so the majority also differs from a peer that has fallen silent.
+            verdicts.replaceAll((peer, verdict) -> verdict.index() > confirmedAt
+                    ? verdict
+                    : new Divergence(peer, verdict.index(), verdict.isFirst(), true, false));
         }
     }
 
     /** Returns the longest report of the majority that agrees at this entry. */
     private Optional<Digests> majorityAt(long index, Set<PeerId> voters) {
-        Map<Integer, List<Digests>> byDigest = new HashMap<>();
+        Map<Integer, List<PeerId>> byDigest = new HashMap<>();
         for (PeerId voter : voters) {
-            Digests digests = reports.getOrDefault(voter, Digests.NONE);
-            digests.at(index)
+            reports.getOrDefault(voter, Digests.NONE)
+                    .at(index)
                     .ifPresent(digest -> byDigest.computeIfAbsent(digest, key -> new ArrayList<>())
-                            .add(digests));
+                            .add(voter));
         }
         return byDigest.values().stream()
-                .filter(agreeing -> 2 * agreeing.size() > voters.size())
+                .filter(agreeing -> 2 * votes.applyAsLong(agreeing) > voters.size())
                 .flatMap(List::stream)
+                .map(voter -> reports.getOrDefault(voter, Digests.NONE))
                 .min(Comparator.comparingLong(Digests::first));
     }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
+import io.consenso.ForeignText;
+import io.consenso.runtime.internal.log.StoredState;
+import java.util.stream.LongStream;
 import io.consenso.Divergence;
 import io.consenso.Membership;
 import io.consenso.PeerId;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out which replica is the odd one after two digests have differed, or after a check of the whole state. The members
- * exchange their recent digests, and each judges for itself. Loop lane only, unless a method says otherwise.
+ * exchange their recent digests, and each judges for itself. The {@link Dispute} acts on the verdicts. Loop lane only, unless a method says otherwise.
  */
 public final class DivergenceSearch implements DigestSamples.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceSearch.class);
@@ -33,8 +36,14 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     /** Members that stay silent get this many further requests. */
     private static final int RETRIES_MAX = 5;
 
+    private static final int DIFFERENCE_LENGTH_MAX = 2_000;
+
     private final ReplicaContext context;
     private final RunningDigest digest;
+    private final Trust trust;
+    private final StoredState stored;
+    private final Opinions opinions = new Opinions();
+    private final Dispute dispute;
     private final Sender sender;
     private final Events events;
     private final DigestVote results;
@@ -56,16 +65,77 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         /** Returns whether the state machine is of a kind whose replica halts by default. */
         boolean hasFeatures();
 
+        /** Returns whether no other voter has a state. */
+        boolean isAlone();
+
+        /** Returns whether this replica has applied all that was committed before its start. */
+        boolean hasCaughtUp();
+
+        /** Returns whether the check at this entry may still give a digest. */
+        boolean isChecking(long index);
+
+        /** Hands over to one of these members, if this replica leads. */
+        void handOver(List<PeerId> candidates);
+
+        /** The {@link Trust} may allow more than before. */
+        void trustChanged();
+
         void halt(Throwable cause);
     }
 
-    public DivergenceSearch(ReplicaContext context, RunningDigest digest, Sender sender, Events events) {
+    public DivergenceSearch(ReplicaContext context, Outcomes outcomes, StoredState stored, Sender sender, Events events) {
         this.context = context;
-        this.digest = digest;
+        digest = outcomes.digest();
+        trust = outcomes.trust();
+        this.stored = stored;
         this.sender = sender;
         this.events = events;
-        results = new DigestVote(context.self(), false);
-        states = new DigestVote(context.self(), true);
+        results = new DigestVote(context.self(), false, opinions::votesOnResults);
+        states = new DigestVote(context.self(), true, opinions::votesOnState);
+        dispute = new Dispute(context, trust, stored, events, this::askNow);
+        dispute.inherited().ifPresent(verdict -> {
+            adopt(verdict);
+            isStateCanonical = true;
+        });
+    }
+
+    private void adopt(Divergence verdict) {
+        results.adopt(verdict);
+        states.adopt(verdict);
+    }
+
+    /** Follows a change of the mismatch with the seals, and a start with a stored verdict. */
+    public void reconsider() {
+        if (trust.openMismatch() != null) {
+            asking.reset();
+            search();
+        }
+        judge(false);
+    }
+
+    /** Ends the verdicts against this replica, because a snapshot of a peer has replaced its state. */
+    public void stateReplaced() {
+        ownState = Digests.NONE;
+        forget(context.self());
+    }
+
+    /** Ends what is known of a member if it has come back with another storage, and so without its state. */
+    public void heard(PeerId member, long storageId) {
+        if (opinions.of(member).filter(last -> last.storageId() != storageId).isPresent()) {
+            forget(member);
+        }
+    }
+
+    private void forget(PeerId member) {
+        opinions.members().remove(member);
+        results.forget(member);
+        states.forget(member);
+        judge(false);
+    }
+
+    private void askNow() {
+        send(withState(events.members().members().keySet()), true);
+        judge(true);
     }
 
     /** Any thread. */
@@ -99,12 +169,19 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         judge(false);
     }
 
-    public void onReport(PeerId from, DigestReport report) throws MalformedFrameException {
+    public void onReport(PeerId from, Envelope envelope, DigestReport report) throws MalformedFrameException {
         if (!withState(events.members().members().keySet()).contains(from)) {
             return;
         }
         results.report(from, Digests.decode(report.getResults()));
         states.report(from, Digests.decode(report.getState()));
+        DigestReport cleaned = report.toBuilder()
+                .setDifference(ForeignText.line(report.getDifference(), DIFFERENCE_LENGTH_MAX))
+                .build();
+        opinions.put(from, new Opinions.Opinion(envelope.storageId(), envelope.version(), cleaned));
+        if (report.hasVerdict()) {
+            adopt(Dispute.decode(from, report.getVerdict()));
+        }
         if (report.getAsks()) {
             send(Set.of(from), false);
         }
@@ -145,7 +222,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
 
     private void send(Set<PeerId> members, boolean asks) {
         int countMax = context.transport().frameBytesMax() / 2 / Integer.BYTES;
-        DigestReport report = DigestReport.newBuilder()
+        DigestReport report = ownOpinion()
                 .setResults(digest.recent().encode(countMax))
                 .setState(ownState.encode(1))
                 .setAsks(asks)
@@ -154,6 +231,24 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         members.stream()
                 .filter(peer -> !peer.equals(context.self()))
                 .forEach(peer -> sender.send(peer, Envelope.Kind.DIGESTS, frame));
+    }
+
+    private DigestReport.Builder ownOpinion() {
+        Mismatch mismatch = trust.mismatch();
+        boolean isBound = mismatch != null && mismatch.isBinding() && trust.openMismatch() != null;
+        DigestReport.Builder opinion = DigestReport.newBuilder()
+                .setReplays(isBound || !events.hasCaughtUp())
+                .setOverrulesSeal(mismatch != null && !isBound)
+                .setDifference(mismatch == null ? "" : mismatch.text())
+                .setCopiedAt(stored.copiedAt());
+        LongStream origins = results.verdicts().stream()
+                .filter(verdict -> verdict.isFirst() && opinions.isOpen(verdict))
+                .mapToLong(Divergence::index);
+        if (mismatch != null && mismatch.isFirst() && trust.openMismatch() != null) {
+            origins = LongStream.concat(origins, LongStream.of(mismatch.index()));
+        }
+        stored.verdict().ifPresent(opinion::setVerdict);
+        return opinion.setOrigin(opinion.hasVerdict() || opinion.getReplays() ? 0 : origins.min().orElse(0));
     }
 
     private Set<PeerId> withState(Set<PeerId> peers) {
@@ -167,24 +262,27 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         Set<PeerId> voters = withState(events.members().voters());
         results.report(context.self(), digest.recent());
         states.report(context.self(), ownState);
+        if (states.isUnanimous(voters) && ownState.last() >= stored.copiedAt()) {
+            stored.setCopiedAt(0);
+        }
+        opinions.put(context.self(), new Opinions.Opinion(stored.storageId(), context.version(), ownOpinion().build()));
+        opinions.members().retainAll(members);
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
         List<Divergence> before = known;
         known = Stream.concat(results.verdicts().stream(), states.verdicts().stream())
                 .toList();
         known.stream().filter(divergence -> !before.contains(divergence)).forEach(this::announce);
+        // The order of a snapshot's bytes may differ between equal states.
+        boolean trustsStates = isStateCanonical || context.options().haltOnDivergence().orElse(false);
+        List<Divergence> certain = known.stream()
+                .filter(verdict -> trustsStates || !verdict.isOfState())
+                .toList();
+        dispute.decide(certain, opinions, results.confirmedAt());
     }
 
     private void announce(Divergence divergence) {
         LOG.error("{}: {}", context.name(), divergence);
         context.callbacks().tell(listener -> listener.onDivergence(divergence));
-        boolean isCertain = !divergence.isOfState() || isStateCanonical;
-        boolean halts = context.options().haltOnDivergence().orElse(isCertain && events.hasFeatures());
-        if (halts && divergence.isOutvoted() && divergence.replica().equals(context.self())) {
-            // The others get no answer from now on.
-            send(withState(events.members().members().keySet()), false);
-            events.halt(new IllegalStateException(
-                    divergence + "; start it with an empty directory, and replace its storage to rebuild it"));
-        }
     }
 }

@@ -20,9 +20,6 @@ public final class RunningDigest {
     private static final int KEPT_MAX = 32_768;
     private static final long KEPT_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** A checksum is faster from this length on, and needs an object. */
-    private static final int SHORT_BYTES_MAX = 16;
-
     // Apply lane only.
     private boolean isRunning;
     private long value;
@@ -42,22 +39,12 @@ public final class RunningDigest {
 
     /** Apply lane. */
     public void add(long number) {
-        long mixed = (value ^ number) * 0x9E3779B97F4A7C15L + 1;
-        value = mixed ^ (mixed >>> 32);
+        value = Hashes.add(value, number);
     }
 
     /** Apply lane. */
     public void add(Bytes bytes) {
-        int hash = bytes.length() > SHORT_BYTES_MAX ? bytes.crc32c() : 0;
-        long word = 0;
-        for (int i = 0; i < bytes.length() && bytes.length() <= SHORT_BYTES_MAX; i++) {
-            if (i == Long.BYTES) {
-                add(word);
-            }
-            word = (word << Byte.SIZE) | (bytes.get(i) & 0xff);
-        }
-        add(word ^ Integer.toUnsignedLong(hash));
-        add(bytes.length());
+        value = Hashes.add(value, bytes);
     }
 
     /** Returns a value for {@link #reset}. Apply lane. */

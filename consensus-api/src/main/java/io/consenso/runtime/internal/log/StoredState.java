@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
+import io.consenso.runtime.proto.Verdict;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
@@ -46,6 +47,8 @@ public final class StoredState {
     private FoundingRecord record;
     private Optional<Place> place;
 
+    private Optional<Verdict> verdict;
+    private long copiedAt;
     private MemberKind kind;
     private Version version;
     private boolean changed;
@@ -80,6 +83,8 @@ public final class StoredState {
             founders = group.map(GroupSetup::foundersOf);
             record = decodeRecord(state, self, this.storageId);
             place = state.hasPlace() ? Optional.of(state.getPlace()) : Optional.empty();
+            verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
+            copiedAt = state.getCopiedAt();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
         }
@@ -170,6 +175,28 @@ public final class StoredState {
     public void setPlace(Optional<Place> promised) {
         changed |= !place.equals(promised);
         place = promised;
+    }
+
+    /** Returns how a majority has outvoted this replica, until it agrees again or has another state. */
+    public Optional<Verdict> verdict() {
+        return verdict;
+    }
+
+    /** Stored with the next write. */
+    public void setVerdict(Optional<Verdict> standing) {
+        changed |= !verdict.equals(standing);
+        verdict = standing;
+    }
+
+    /** Returns the index of the snapshot that this replica has fetched last, or 0 once a check has confirmed its state. */
+    public long copiedAt() {
+        return copiedAt;
+    }
+
+    /** Stored with the next write. */
+    public void setCopiedAt(long index) {
+        changed |= copiedAt != index;
+        copiedAt = index;
     }
 
     void setKind(MemberKind started) {
@@ -298,6 +325,8 @@ public final class StoredState {
     public Log.Batch continueAlone(Log.Batch batch, Continuation continuation) {
         storageId = continuation.getStorageId();
         record = FoundingRecord.EMPTY.at(RecordStage.AGREED);
+        verdict = Optional.empty();
+        copiedAt = 0;
         group = group.map(
                 config -> config.toBuilder().addContinuations(continuation).build());
         changed = true;
@@ -365,6 +394,8 @@ public final class StoredState {
         state.setEngineName(engineName);
         encodeRecord(state);
         place.ifPresent(state::setPlace);
+        verdict.ifPresent(state::setVerdict);
+        state.setCopiedAt(copiedAt);
         counts.writeTo(state);
         state.setGroupId(groupId);
         state.setWitness(kind == MemberKind.WITNESS);

@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.Role;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.StoredState;
+import io.consenso.runtime.proto.CheckReply;
+import java.util.concurrent.CompletableFuture;
 import io.consenso.Bytes;
 import io.consenso.Divergence;
 import io.consenso.Membership;
@@ -23,11 +28,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the comparison of digests with the loop. Loop lane only, unless a method says otherwise. */
-final class DigestComparison {
+public final class DigestComparison {
     private final ReplicaContext context;
     private final LoopLane lane;
     private final Sender sender;
+    private final StoredState stored;
+    private final ApplyLane apply;
     private final StateFeatures features;
+    private final Operations operations;
     private final CurrentEngine<?> current;
     private final DigestSamples samples;
     private final Consumer<Throwable> halt;
@@ -39,13 +47,18 @@ final class DigestComparison {
             ReplicaContext context,
             LoopLane lane,
             Sender sender,
-            StateFeatures features,
+            StoredState stored,
+            ApplyLane apply,
             CurrentEngine<?> current,
+            Operations operations,
             Consumer<Throwable> halt) {
         this.context = context;
         this.lane = lane;
         this.sender = sender;
-        this.features = features;
+        this.stored = stored;
+        this.apply = apply;
+        features = apply.features();
+        this.operations = operations;
         this.current = current;
         this.halt = halt;
         samples = new DigestSamples(features.digest(), (peer, sample, isEqual) -> {
@@ -55,14 +68,46 @@ final class DigestComparison {
         });
     }
 
+    /** Lets a stored verdict hold the replica before it can serve. Call it before the first run. */
+    void start() {
+        stored.verdict().ifPresent(verdict -> {
+            features.check().repeat(verdict.getIndex());
+            search().reconsider();
+        });
+    }
+
+    /** Follows the beginning or the end of a mismatch with the seals. Any thread. */
+    public void mismatchChanged() {
+        lane.submit(Reason.DUTY, () -> search().reconsider());
+    }
+
+    /** Reports that the snapshot of a peer at this index has replaced the state. Any thread. */
+    public void copied(long index) {
+        lane.submit(Reason.DUTY, () -> {
+            stored.setCopiedAt(index);
+            if (search != null) {
+                search().stateReplaced();
+            }
+        });
+    }
+
+    /** Returns whether this peer may copy the state. A witness copies none. */
+    boolean mayGiveSnapshot(PeerId to, long storageId) {
+        if (search != null) {
+            search().heard(to, storageId);
+        }
+        return features.outcomes().trust().isUndisputed()
+                || current.progress().membership().isWitness(to);
+    }
+
     /** Returns the replicas that are known to differ. Any thread. */
-    List<Divergence> known() {
+    public List<Divergence> known() {
         DivergenceSearch begun = search;
         return begun == null ? List.of() : begun.known();
     }
 
     /** Compares the digest of the whole state with those of the others. Any thread. */
-    void checked(long index, int digest, boolean isCanonical) {
+    public void checked(long index, int digest, boolean isCanonical) {
         lane.submit(Reason.DUTY, () -> search().checked(index, digest, isCanonical));
     }
 
@@ -80,14 +125,14 @@ final class DigestComparison {
         }
     }
 
-    void onReport(PeerId from, Bytes content) throws MalformedFrameException {
-        search().onReport(from, Headers.parse(content, DigestReport.parser()).header());
+    void onReport(PeerId from, Envelope envelope) throws MalformedFrameException {
+        search().onReport(from, envelope, Headers.parse(envelope.content(), DigestReport.parser()).header());
     }
 
     private DivergenceSearch search() {
         DivergenceSearch begun = search;
         if (begun == null) {
-            begun = new DivergenceSearch(context, features.digest(), sender, new FromSearch());
+            begun = new DivergenceSearch(context, features.outcomes(), stored, sender, new FromSearch());
             search = begun;
         }
         return begun;
@@ -107,6 +152,38 @@ final class DigestComparison {
         @Override
         public boolean hasFeatures() {
             return features.isAny();
+        }
+
+        @Override
+        public boolean isAlone() {
+            return members().voters().stream()
+                    .allMatch(voter -> voter.equals(context.self()) || members().isWitness(voter));
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return operations.catchUp().isReachedBy(apply.appliedIndex());
+        }
+
+        @Override
+        public boolean isChecking(long index) {
+            CheckReply outcome = features.check().outcome(index);
+            return !outcome.hasDigest() && !outcome.hasProblem();
+        }
+
+        @Override
+        public void handOver(List<PeerId> candidates) {
+            List<PeerId> voters = candidates.stream().filter(members()::isVoter).toList();
+            if (current.progress().role() == Role.LEADER && !operations.isHandingOver() && !voters.isEmpty()) {
+                PeerId successor = voters.get(context.host().random().nextInt(voters.size()));
+                operations.transferLeadership(
+                        successor, new CompletableFuture<>(), context.deadline(context.host().nanoTime()));
+            }
+        }
+
+        @Override
+        public void trustChanged() {
+            apply.trustChanged();
         }
 
         @Override

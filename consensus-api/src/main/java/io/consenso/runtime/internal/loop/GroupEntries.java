@@ -76,7 +76,10 @@ final class GroupEntries implements Duty {
             delaysCommands = isUrgent;
         } else if (!isChangingMembers || isUrgent) {
             isConsulted = true;
-            Optional<Version> raised = versions.next(apply.version(), members);
+            // A new version would hide a difference, and end the way back to the former build.
+            Optional<Version> raised = apply.features().outcomes().trust().isUndisputed()
+                    ? versions.next(apply.version(), members)
+                    : Optional.empty();
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
@@ -129,6 +132,7 @@ final class GroupEntries implements Duty {
         versions.leaderChanged();
         identity.mayBeLost();
         inheritedTo = tail.lastIndex();
+        apply.features().outcomes().seals().leaderChanged(inheritedTo);
     }
 
     /** Allows the last proposals to be repeated, because the engine has refused some. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.Bytes;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
@@ -45,6 +46,7 @@ public final class Ordering {
 
     private final GroupSetup<?> setup;
     private final ApplyLane apply;
+    private final Seals seals;
     private final LogMemory memory;
     private final ReplicaContext context;
     private final LocalRequests requests;
@@ -97,6 +99,7 @@ public final class Ordering {
             LogMemory memory) {
         this.setup = setup;
         this.apply = apply;
+        seals = apply.features().outcomes().seals();
         this.memory = memory;
         this.context = context;
         this.requests = requests;
@@ -237,6 +240,15 @@ public final class Ordering {
         propose(engine, EntryCodec.encodeTick(setup.style(), stamp(), random.nextLong(), isCheck));
     }
 
+    /** Proposes the outcomes that no entry has sealed, and returns whether there are any. The whole log must be applied. */
+    boolean proposeSeal(Engine<?> engine) {
+        Bytes seal = seals.takeRest(apply.appliedIndex());
+        if (!seal.isEmpty()) {
+            propose(engine, EntryCodec.encodeSeal(setup.style(), random.nextLong(), seal));
+        }
+        return !seal.isEmpty();
+    }
+
     private void propose(Engine<?> engine, long commitIndex) throws MalformedFrameException {
         if (!unaccepted.isEmpty()) {
             unaccepted.replaceAll(refused -> proposal(refused.payload()));
@@ -339,7 +351,7 @@ public final class Ordering {
                 && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
             bytes += addAwaited(dequeue(), blocks);
         }
-        return blocks.isEmpty() ? Optional.empty() : Optional.of(new Work(stamp(), random.nextLong(), blocks));
+        return blocks.isEmpty() ? Optional.empty() : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
     }
 
     /**

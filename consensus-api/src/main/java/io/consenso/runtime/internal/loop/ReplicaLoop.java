@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.Divergence;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -67,6 +67,7 @@ public final class ReplicaLoop<M> {
     private final Sender sender;
     private final CurrentEngine<M> current;
     private final Ordering ordering;
+    private final IdleSeal idleSeal;
     private final Forwarder forwarder;
     private final GroupEntries groupEntries;
     private final SnapshotDemand demand;
@@ -119,6 +120,7 @@ public final class ReplicaLoop<M> {
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         ordering = new Ordering(context, setup, lane, requests, apply, memory);
+        idleSeal = new IdleSeal(tail, apply, ordering);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
         GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
@@ -146,7 +148,7 @@ public final class ReplicaLoop<M> {
                 shortPath);
         duties = operations.duties();
         end = newEnd(fetches, formation);
-        digests = new DigestComparison(context, lane, sender, apply.features(), current, end::halt);
+        digests = new DigestComparison(context, lane, sender, log.stored(), apply, current, operations, end::halt);
 
         EngineFactory<M> protocol = setup.engine();
         executor = new ReadyExecutor<>(
@@ -165,6 +167,7 @@ public final class ReplicaLoop<M> {
         lane.drive(this::run);
         current.begin();
         pacing.start(host.nanoTime());
+        digests.start();
     }
 
     private LoopEnd newEnd(SnapshotTransfer fetches, GroupFormation formation) {
@@ -258,6 +261,7 @@ public final class ReplicaLoop<M> {
                 ordering.proposeCommands(engine, progress.commitIndex(), now);
                 groupEntries.afterCommands(engine);
             }
+            idleSeal.proposeIfDue(engine, !isSteady && operations.isResigning(), now);
         } else if (progress.role() != Role.LEADER && (isSteady || !operations.isResigning())) {
             // A replica that stops could not receive the answers.
             forwarder.forward(progress.leader(), sender);
@@ -359,7 +363,9 @@ public final class ReplicaLoop<M> {
 
     /** Sleeps if the group is idle, returns unused memory, and sets the timer. */
     private void settle(Progress progress, boolean isFull, long now) {
-        long wakeAt = pacing.settle(progress, duties.allowSleep(progress, !isFull), isMember, now);
+        long sealAt = idleSeal.follow(mayPropose(progress), now);
+        boolean maySleep = sealAt == Duty.NEVER && duties.allowSleep(progress, !isFull);
+        long wakeAt = Math.min(sealAt, pacing.settle(progress, maySleep, isMember, now));
         if (pacing.isAsleep()) {
             tail.release();
         } else {
@@ -462,14 +468,9 @@ public final class ReplicaLoop<M> {
         lane.wake(Reason.DUTY, Place.HERE);
     }
 
-    /** Compares the digest of the whole state with those of the others. */
-    public void checked(long index, int digest, boolean isCanonical) {
-        digests.checked(index, digest, isCanonical);
-    }
-
-    /** Returns the replicas that are known to differ. */
-    public List<Divergence> divergences() {
-        return digests.known();
+    /** Returns what compares this replica with the seals and with its peers. */
+    public DigestComparison comparison() {
+        return digests;
     }
 
     /** Stops the replica permanently because of a fault. All waiting requests fail. */

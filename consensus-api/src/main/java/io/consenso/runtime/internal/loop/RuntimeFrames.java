@@ -62,7 +62,7 @@ final class RuntimeFrames {
                 }
             }
             case SNAPSHOT_REQUEST -> {
-                return snapshots.onRequest(from, content);
+                return !digests.mayGiveSnapshot(from, envelope.storageId()) || snapshots.onRequest(from, content);
             }
             case SNAPSHOT_CHUNK -> snapshots.onChunk(from, content);
             case SLEEP ->
@@ -76,7 +76,7 @@ final class RuntimeFrames {
             case ASLEEP -> pacing.onAsleep(from, logEnd(content), progress);
             case DIGESTS -> {
                 if (!peers.isOther(from, envelope.storageId())) {
-                    digests.onReport(from, content);
+                    digests.onReport(from, envelope);
                 }
             }
             case SUCCESSION -> operations.onSuccession(from, peers.counts(from, envelope.storageId()), content);

@@ -41,6 +41,7 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
 
     private Optional<String> problem() {
         Optional<String> repair = parts.loop.engine().repair();
+        Optional<String> difference = parts.apply.features().outcomes().trust().problem();
         long longAgo = context.host().nanoTime() - ReplicaContext.HANGING_NANOS;
         if (context.node().log().isWritingSince(longAgo)) {
             return Optional.of("the disk hangs");
@@ -48,6 +49,8 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
             return Optional.of("the state machine or a callback hangs");
         } else if (repair.isPresent()) {
             return repair;
+        } else if (difference.isPresent()) {
+            return difference;
         } else if (!parts.loop.engine().isMember()) {
             return Optional.of("not a member of the group");
         } else if (parts.loop.progress().leader().isEmpty()) {

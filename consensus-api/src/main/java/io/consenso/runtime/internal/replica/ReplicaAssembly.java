@@ -227,6 +227,11 @@ final class ReplicaAssembly {
         }
 
         @Override
+        public boolean mayReplaceSnapshot() {
+            return apply.features().outcomes().trust().mayTakeSnapshot();
+        }
+
+        @Override
         public void stateDamaged(String cause) {
             // In this order, because a repair may end now. The loop begins one, or halts if no peer has the data.
             if (loop.engine().repair().isEmpty() && store.isStateDamaged()) {
@@ -309,7 +314,22 @@ final class ReplicaAssembly {
 
         @Override
         public void digested(long index, int digest, boolean isCanonical) {
-            loop.checked(index, digest, isCanonical);
+            loop.comparison().checked(index, digest, isCanonical);
+        }
+
+        @Override
+        public void copied(long index) {
+            loop.comparison().copied(index);
+        }
+
+        @Override
+        public void mismatchChanged() {
+            loop.comparison().mismatchChanged();
+        }
+
+        @Override
+        public boolean hasCaughtUp(long index) {
+            return loop.hasCaughtUp(index);
         }
 
         @Override

@@ -124,7 +124,7 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public List<Divergence> divergences() {
-        return loop.divergences();
+        return loop.comparison().known();
     }
 
     @Override

@@ -29,6 +29,7 @@ public final class SnapshotTrigger {
     private final boolean hasFounders;
     private double share;
     private long appliedIndex;
+    private long disregardedIndex;
     private long appliedBytes;
     private Marks marks = Marks.at(Extent.NONE);
     private Marks marksBefore = marks;
@@ -78,6 +79,13 @@ public final class SnapshotTrigger {
     public void applied(long index, int entryBytes) {
         appliedIndex = index;
         appliedBytes += entryBytes;
+    }
+
+    /** Notes that the last entry changes no state, so that it alone causes no snapshot after the interval. */
+    public void disregardLast() {
+        if (appliedIndex - 1 <= marks.captured().index()) {
+            disregardedIndex = appliedIndex;
+        }
     }
 
     /**
@@ -163,7 +171,7 @@ public final class SnapshotTrigger {
     }
 
     private boolean hasNewEntries() {
-        return appliedIndex > marks.captured().index();
+        return appliedIndex > Math.max(marks.captured().index(), disregardedIndex);
     }
 
     private long intervalNanos() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
+import java.util.function.BooleanSupplier;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.CapturedDirectory;
@@ -31,8 +32,10 @@ public final class SnapshotWriter {
     private final IntactSnapshots store;
     private final Host.Lane lane;
     private final Callbacks callbacks;
+    private final BooleanSupplier mayReplace;
 
-    SnapshotWriter(String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks) {
+    SnapshotWriter(String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks, BooleanSupplier mayReplace) {
+        this.mayReplace = mayReplace;
         this.name = name;
         this.store = store;
         this.lane = lane;
@@ -81,6 +84,7 @@ public final class SnapshotWriter {
         if (state instanceof CapturedDirectory directory) {
             boolean isNeeded = isNewest(meta);
             if (isNeeded) {
+                requireTrust();
                 directory.commit(meta, header);
             }
             return isNeeded;
@@ -92,9 +96,17 @@ public final class SnapshotWriter {
             out.flush();
             boolean isNewest = isNewest(meta);
             if (isNewest) {
+                requireTrust();
                 writing.commit();
             }
             return isNewest;
+        }
+    }
+
+    /** The seals for the last entries arrive after the capture. */
+    private void requireTrust() throws IOException {
+        if (!mayReplace.getAsBoolean()) {
+            throw new IOException("the results of this replica differ from the acknowledged ones");
         }
     }
 

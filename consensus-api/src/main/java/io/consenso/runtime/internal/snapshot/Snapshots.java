@@ -30,6 +30,9 @@ public record Snapshots(
     public interface Events extends FileCheck.Events {
         Progress progress();
 
+        /** Returns false if the state has turned out to differ from the acknowledged one. Any thread. */
+        boolean mayReplaceSnapshot();
+
         /** A snapshot was fetched and can be restored. */
         void fetched(SnapshotStore.Stored snapshot);
 
@@ -46,7 +49,7 @@ public record Snapshots(
                 FetchWindow.chunkBytesMax(context.node().budget()));
         return new Snapshots(
                 store,
-                new SnapshotWriter(context.name(), store, writing, context.callbacks()),
+                new SnapshotWriter(context.name(), store, writing, context.callbacks(), events::mayReplaceSnapshot),
                 new SnapshotServer(
                         context.name(),
                         store,

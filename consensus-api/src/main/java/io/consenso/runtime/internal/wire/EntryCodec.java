@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the payload of a COMMANDS entry: a varint length, an {@link EntryHeader} and the commands of all
- * blocks.
+ * Encodes and decodes the payload of a COMMANDS entry: a varint length, an {@link EntryHeader}, the commands of all
+ * blocks, and a seal.
  */
 public final class EntryCodec {
     private EntryCodec() {}
@@ -33,6 +33,7 @@ public final class EntryCodec {
      * @param identity the identity that the group has from this entry on; empty if the entry does not change it
      * @param isCheck whether the replicas digest their states after the entry
      * @param blocks the blocks, in order; their bytes are slices of the payload
+     * @param seal the outcomes of earlier entries; may be empty
      */
     public record Batch(
             long timeMillis,
@@ -42,7 +43,8 @@ public final class EntryCodec {
             Optional<Version> version,
             Optional<GroupIdentity> identity,
             boolean isCheck,
-            List<CommandBlock> blocks) {}
+            List<CommandBlock> blocks,
+            Bytes seal) {}
 
     /** Encodes commands for active replication. */
     public static Bytes encode(Work work) {
@@ -51,17 +53,17 @@ public final class EntryCodec {
     }
 
     static Bytes encodeAnyForm(Work work) {
-        return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks());
+        return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks(), work.seal());
     }
 
     /** Encodes an entry that the leader has prepared. */
-    public static Bytes encode(Style style, PreparedEntry prepared) {
+    public static Bytes encode(Style style, PreparedEntry prepared, Bytes seal) {
         EntryHeader.Builder header = EntryHeader.newBuilder()
                 .setTimeMillis(prepared.timeMillis())
                 .setSeed(prepared.seed())
                 .setStyle(style)
                 .setBase(prepared.base());
-        return encode(header, prepared.blocks());
+        return encode(header, prepared.blocks(), seal);
     }
 
     /** Encodes an entry that raises the version of the group, sets its identity at this time, or both. */
@@ -81,6 +83,11 @@ public final class EntryCodec {
                 .build());
     }
 
+    /** Encodes an entry that has only a seal. It has no time, so that it ends no session. */
+    public static Bytes encodeSeal(Style style, long seed, Bytes seal) {
+        return encode(EntryHeader.newBuilder().setSeed(seed).setStyle(style), List.of(), seal);
+    }
+
     public static GroupVersion toProto(Version version) {
         return GroupVersion.newBuilder()
                 .setLibrary(version.library())
@@ -93,8 +100,8 @@ public final class EntryCodec {
         return new Version(version.getLibrary(), version.getApplication()).union(Version.FIRST);
     }
 
-    private static Bytes encode(EntryHeader.Builder header, List<CommandBlock> blocks) {
-        int payload = 0;
+    private static Bytes encode(EntryHeader.Builder header, List<CommandBlock> blocks, Bytes seal) {
+        int payload = seal.length();
         for (CommandBlock block : blocks) {
             header.addBlocks(toProto(block));
             payload += block.commands().length();
@@ -105,6 +112,7 @@ public final class EntryCodec {
             block.commands().copyTo(encoded, position);
             position += block.commands().length();
         }
+        seal.copyTo(encoded, position);
         return Bytes.wrap(encoded);
     }
 
@@ -136,7 +144,8 @@ public final class EntryCodec {
                 header.hasVersion() ? Optional.of(fromProto(header.getVersion())) : Optional.empty(),
                 header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty(),
                 header.getCheck(),
-                blocks);
+                blocks,
+                rest.slice(position));
     }
 
     public static Block toProto(CommandBlock block) {

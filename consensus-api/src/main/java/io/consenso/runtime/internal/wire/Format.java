@@ -24,7 +24,10 @@ public enum Format {
     DIGESTS(3, options -> true),
 
     /** A member says in its frames whether it can take part, and executes the calls that another one forwards. */
-    MEMBER_CALLS(3, options -> true);
+    MEMBER_CALLS(3, options -> true),
+
+    /** Entries end with the outcomes of earlier ones. The digest covers what a call leaves behind, in any order. */
+    SEALS(4, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;

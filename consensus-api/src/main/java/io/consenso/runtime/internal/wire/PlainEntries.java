@@ -50,7 +50,7 @@ final class PlainEntries {
             header += 2 + size(block);
             commands += block.commands().length();
         }
-        byte[] entry = new byte[Varints.size(header) + header + commands];
+        byte[] entry = new byte[Varints.size(header) + header + commands + work.seal().length()];
         int at = put(entry, Varints.put(entry, 0, header), TIME, work.timeMillis());
         if (work.seed() != 0) {
             entry[at++] = SEED;
@@ -58,13 +58,14 @@ final class PlainEntries {
                 entry[at++] = (byte) (work.seed() >>> shift);
             }
         }
-        int commandsAt = entry.length - commands;
+        int commandsAt = entry.length - work.seal().length() - commands;
         for (int i = 0; i < blocks.size(); i++) {
             CommandBlock block = blocks.get(i);
             at = put(entry, at, block);
             block.commands().copyTo(entry, commandsAt);
             commandsAt += block.commands().length();
         }
+        work.seal().copyTo(entry, commandsAt);
         return Bytes.wrap(entry);
     }
 
@@ -132,7 +133,7 @@ final class PlainEntries {
         }
         return isOtherForm || position != headerEnd
                 ? null
-                : new EntryCodec.Batch(time, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks);
+                : new EntryCodec.Batch(time, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks, payload.slice(commandsAt));
     }
 
     /** Reads the length of a message, and returns where it ends. */

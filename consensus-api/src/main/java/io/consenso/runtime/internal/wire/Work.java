@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.wire;
 
+import io.consenso.Bytes;
 import java.util.List;
 
 /**
@@ -10,5 +11,6 @@ import java.util.List;
  * @param timeMillis the time of the leader's clock
  * @param seed the seed of the entry
  * @param blocks the waiting blocks, in order
+ * @param seal the outcomes of earlier entries; may be empty
  */
-public record Work(long timeMillis, long seed, List<CommandBlock> blocks) {}
+public record Work(long timeMillis, long seed, List<CommandBlock> blocks, Bytes seal) {}

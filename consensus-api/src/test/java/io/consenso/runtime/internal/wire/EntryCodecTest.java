@@ -19,16 +19,18 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class EntryCodecTest {
+    private static final Bytes SEAL = Bytes.ofUtf8("seal");
+
     @Property(seed = "1")
     void batchRoundTrips(@ForAll List<byte[]> one, @ForAll List<byte[]> other, @ForAll long seed) throws Exception {
         List<CommandBlock> blocks = List.of(
                 block(3, one),
                 CommandBlock.open(OpenSession.newBuilder().setNonceLow(5).build()),
                 block(4, other));
-        EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Work(77, seed, blocks)));
+        EntryCodec.Batch batch = EntryCodec.decode(EntryCodec.encode(new Work(77, seed, blocks, SEAL)));
         assertThat(batch)
                 .isEqualTo(new EntryCodec.Batch(
-                        77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks));
+                        77, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks, SEAL));
         assertThat(commands(batch.blocks().get(0)))
                 .isEqualTo(one.stream().map(Bytes::of).toList());
         assertThat(commands(batch.blocks().get(2)))
@@ -39,18 +41,18 @@ final class EntryCodecTest {
     void entryContainsStyleAndBase() throws Exception {
         List<CommandBlock> blocks = List.of(block(3, List.of(new byte[] {1}, new byte[] {2})));
         for (Style style : List.of(Style.SEMI_ACTIVE, Style.PASSIVE)) {
-            Bytes encoded = EntryCodec.encode(style, new PreparedEntry(77, 5, 1 << 20, blocks, List.of()));
+            Bytes encoded = EntryCodec.encode(style, new PreparedEntry(77, 5, 1 << 20, blocks, List.of()), SEAL);
             assertThat(EntryCodec.decode(encoded))
                     .isEqualTo(new EntryCodec.Batch(
-                            77, 5, style, 1 << 20, Optional.empty(), Optional.empty(), false, blocks));
+                            77, 5, style, 1 << 20, Optional.empty(), Optional.empty(), false, blocks, SEAL));
         }
     }
 
     @Test
     void activeEntryHasNoFieldsOfOtherStyles() {
         List<CommandBlock> blocks = List.of(block(3, List.of(new byte[] {1})));
-        Bytes named = EntryCodec.encode(Style.ACTIVE, new PreparedEntry(77, 5, 0, blocks, List.of()));
-        assertThat(named).isEqualTo(EntryCodec.encode(new Work(77, 5, blocks)));
+        Bytes named = EntryCodec.encode(Style.ACTIVE, new PreparedEntry(77, 5, 0, blocks, List.of()), SEAL);
+        assertThat(named).isEqualTo(EntryCodec.encode(new Work(77, 5, blocks, SEAL)));
     }
 
     @Test
@@ -63,7 +65,7 @@ final class EntryCodecTest {
 
     @Test
     void truncatedBatchIsRejected() throws Exception {
-        Bytes whole = EntryCodec.encode(new Work(1, 2, List.of(block(1, List.of(new byte[] {1, 2, 3})))));
+        Bytes whole = EntryCodec.encode(new Work(1, 2, List.of(block(1, List.of(new byte[] {1, 2, 3}))), Bytes.EMPTY));
         for (int length = 0; length < whole.length(); length++) {
             Bytes cut = whole.slice(0, length);
             assertThatThrownBy(() -> EntryCodec.decode(cut)).isInstanceOf(MalformedFrameException.class);
@@ -79,7 +81,7 @@ final class EntryCodecTest {
         for (int i = 0; i < 64; i++) {
             commands.add(new byte[128]);
         }
-        int encoded = EntryCodec.encode(new Work(System.currentTimeMillis(), 1, List.of(block(1, commands))))
+        int encoded = EntryCodec.encode(new Work(System.currentTimeMillis(), 1, List.of(block(1, commands)), Bytes.EMPTY))
                 .length();
         assertThat(encoded).isLessThan(64 * 130 + 48);
     }

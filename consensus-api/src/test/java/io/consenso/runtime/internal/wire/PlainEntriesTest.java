@@ -24,7 +24,7 @@ class PlainEntriesTest {
                         number(), number(), number(), (int) number(), Bytes.wrap(new byte[random.nextInt(200)])))
                 .limit(random.nextInt(6))
                 .toList();
-        return new Work(number(), number(), blocks);
+        return new Work(number(), number(), blocks, number() % 2 == 0 ? Bytes.EMPTY : Bytes.ofLong(number()));
     }
 
     @Test

@@ -69,11 +69,7 @@ final class CommandTables implements Tables {
         }
         batch.put(database.familyOf(table), key, value);
         if (digest != null) {
-            digest.digest(table.mark(value == null));
-            digest.digest(Bytes.wrap(key));
-            if (value != null) {
-                digest.digest(Bytes.wrap(value));
-            }
+            digest.digestRow(table.name(), Bytes.wrap(key), value == null ? null : Bytes.wrap(value));
         }
     }
 

@@ -22,15 +22,11 @@ public final class Table<K, V> {
     private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
-    private final Bytes putMark;
-    private final Bytes deleteMark;
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
         this.name = name;
         this.keys = Objects.requireNonNull(keys);
         this.values = Objects.requireNonNull(values);
-        putMark = Bytes.ofUtf8("+" + name);
-        deleteMark = Bytes.ofUtf8("-" + name);
     }
 
     /**
@@ -83,11 +79,6 @@ public final class Table<K, V> {
 
     Map.Entry<K, V> decode(Map.Entry<byte[], byte[]> row) {
         return Map.entry(keys.decode(Bytes.wrap(row.getKey())), values.decode(Bytes.wrap(row.getValue())));
-    }
-
-    /** Returns the value that identifies this table in the digest of a write. */
-    Bytes mark(boolean isDelete) {
-        return isDelete ? deleteMark : putMark;
     }
 
     @Override

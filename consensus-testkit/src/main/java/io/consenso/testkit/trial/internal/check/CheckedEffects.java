@@ -69,6 +69,11 @@ final class CheckedEffects implements Effects {
         Objects.requireNonNull(ofReplica).digest(change);
     }
 
+    @Override
+    public void digestRow(String table, Bytes key, @Nullable Bytes value) {
+        Objects.requireNonNull(ofReplica).digestRow(table, key, value);
+    }
+
     private void call(Function<Effects, EffectCall> call) {
         try {
             calls.add(call.apply(Objects.requireNonNull(ofReplica)));

@@ -58,7 +58,7 @@ class DivergenceTest extends NotesTest {
         cluster.machine(odd).notes.remove(0);
         execute(leader, "size");
         long index = cluster.status(leader).appliedIndex();
-        note(leader, 20, 60);
+        note(odd.equals(leader) ? others(odd).get(0) : leader, 20, 60);
         run(3_000);
         return index;
     }

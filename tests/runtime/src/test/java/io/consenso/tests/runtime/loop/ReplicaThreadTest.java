@@ -76,7 +76,8 @@ class ReplicaThreadTest extends ReplicaTest {
     private List<RunsOn> applyTaking(PeerId leader, long micros) {
         hooks(leader).apply = command -> node(leader).takes(Duration.ofNanos(micros * 1_000));
         replicate(leader);
-        return threads(leader, "-apply");
+        // The seal follows.
+        return threads(leader, "-apply").subList(0, 1);
     }
 
     /** Submits a query and returns how the call woke the loop. */

@@ -116,7 +116,8 @@ class ManyGroupsTest extends EngineTest {
         startSleepingLeader();
 
         assertCompletesSoon(write(0, FIRST));
-        simulation.run(Duration.ofMillis(50));
+        // Until the command has its seal.
+        simulation.run(Duration.ofMillis(100));
         long before = simulation.network().sent();
         simulation.run(Duration.ofMillis(700));
 

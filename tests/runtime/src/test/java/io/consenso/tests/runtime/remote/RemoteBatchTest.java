@@ -67,8 +67,9 @@ class RemoteBatchTest extends RemoteTest {
         }));
         run(150);
 
+        // Two commands and their seal.
         assertThat(cluster.replica(leader).orElseThrow().status().appliedIndex())
-                .isEqualTo(before + 2);
+                .isEqualTo(before + 3);
         assertThat(second).isNotDone();
         release.complete(true);
         assertThat(cluster.await(second, SOON).toLong()).isEqualTo(3);

@@ -165,6 +165,7 @@ class RemoteCallTest extends RemoteTest {
     void aWaitingQueryIsSentOnce() {
         PeerId only = start(1);
         execute("a");
+        run(100);
         countLargeFrames();
         ReadMode later = ReadMode.atLeast(log(only).lastIndex() + 1);
         var answer = remotely(client -> client.query(Bytes.wrap(new byte[LARGE_BYTES]), later));

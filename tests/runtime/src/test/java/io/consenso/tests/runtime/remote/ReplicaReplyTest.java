@@ -53,7 +53,7 @@ class ReplicaReplyTest extends RemoteTest {
                 }));
         run(500);
 
-        assertThat(indexAtCallback).hasSize(COMMANDS).containsOnly(log(only).lastIndex());
+        assertThat(indexAtCallback).hasSize(COMMANDS).containsOnly(log(only).lastIndex() - 1);
         for (int i = 0; i < COMMANDS; i++) {
             assertThat(appliedAtCallback.get(i) - i).isBetween(1, HELD_MAX);
             assertThat(seen.get(i)).isCompletedWithValue(Bytes.ofLong(COMMANDS + 1));
@@ -122,7 +122,8 @@ class ReplicaReplyTest extends RemoteTest {
         assertThat(cluster.await(send(only, "a"), SOON)).isEqualTo(LARGE);
         assertThat(budget.usedBytes(MemoryBudget.Use.STORED_REPLIES)).isGreaterThan(LARGE.length());
 
-        run(61_000);
+        // The seal of the command falls into the first minute.
+        run(121_000);
         assertThat(budget.usedBytes(MemoryBudget.Use.STORED_REPLIES)).isZero();
     }
 

@@ -219,6 +219,8 @@ class RepairWithoutLeaderTest extends ReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEntryOfAnEarlierLeaderReplacesNoCommittedOne(boolean isLast) {
+        // Without seals, each command is one entry.
+        options.libraryVersion(3);
         PeerId old = start(3);
         cluster.peers().forEach(peer -> write(peer, 1));
         long first = last(old) + 1;

@@ -327,6 +327,8 @@ class ReplicaRepairTest extends ReplicaTest {
 
     @Test
     void aMemberDoesNotCommitItsOwnEntryAtAnIndexThatADamagedPeerKnowsToBeCommitted() {
+        // Without seals, each command is one entry.
+        options.libraryVersion(3);
         options.trailingEntries(0);
         PeerId old = start(3);
         replaceElsewhere(old, appendAlone(old));
@@ -356,6 +358,8 @@ class ReplicaRepairTest extends ReplicaTest {
 
     @Test
     void entriesThatDoNotFollowTheSnapshotAreNeverApplied() {
+        // Without seals, each command is one entry.
+        options.libraryVersion(3);
         PeerId old = start(3);
         long first = appendAlone(old);
         replaceElsewhere(old, first);

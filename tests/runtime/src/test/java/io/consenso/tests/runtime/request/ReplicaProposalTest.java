@@ -286,7 +286,7 @@ class ReplicaProposalTest extends ReplicaTest {
                                     .forEach(i -> answers.add(replica(peer).propose(Bytes.ofLong(i))))));
             run(100);
             assertThat(answers).hasSize(64).allMatch(CompletableFuture::isDone);
-            assertThat(cluster.status(leader).commitIndex() - before).isEqualTo(1);
+            assertThat(cluster.status(leader).commitIndex() - before).as("with its seal").isEqualTo(2);
         }
     }
 
@@ -652,7 +652,7 @@ class ReplicaProposalTest extends ReplicaTest {
         for (int i = 0; i < 10; i++) {
             propose(follower, "x".repeat(1_000));
         }
-        assertThat(logBytes(leader) - before).isBetween(10_000L, 11_500L);
+        assertThat(logBytes(leader) - before).isBetween(11_000L, 12_500L);
     }
 
     @Test

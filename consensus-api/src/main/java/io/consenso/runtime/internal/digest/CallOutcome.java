@@ -1,0 +1,17 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.digest;
+
+import io.consenso.Bytes;
+import io.consenso.runtime.internal.request.Reply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one call of the state machine has caused on this replica. It is kept until a seal confirms it.
+ *
+ * @param subject the command, or the name of a method that has no reply
+ * @param replyHash 0 for a rejection, and without a reply
+ * @param effects the last one for each place, in the order of the places
+ */
+record CallOutcome(Bytes subject, @Nullable Reply reply, short replyHash, List<Effect> effects) {}

@@ -1,0 +1,114 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.digest;
+
+import io.consenso.Bytes;
+import io.consenso.Version;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.MalformedFrameException;
+import java.util.OptionalLong;
+
+/**
+ * Takes the outcomes of the applied entries to the running digest and the seals, as the version of the group demands. Apply
+ * lane only, except the methods that return its parts.
+ */
+public final class Outcomes {
+    private final RunningDigest digest = new RunningDigest();
+    private final OutcomeRecorder recorder = new OutcomeRecorder(digest);
+    private final Trust trust;
+    private final Replay replay;
+    private final Seals seals;
+    private CallDigest calls = new CallsInOrder(digest);
+    private boolean hasSeals;
+    private boolean hasBegun;
+
+    /** @param mismatchChanged called when a seal begins or ends a mismatch */
+    public Outcomes(ReplicaContext context, Replay replay, Runnable mismatchChanged) {
+        this.replay = replay;
+        trust = new Trust(!context.options().haltOnDivergence().orElse(true));
+        seals = new Seals(context, trust, replay, mismatchChanged);
+    }
+
+    public RunningDigest digest() {
+        return digest;
+    }
+
+    public Seals seals() {
+        return seals;
+    }
+
+    public Trust trust() {
+        return trust;
+    }
+
+    public Replay replay() {
+        return replay;
+    }
+
+    /** Returns where the next call of the state machine reports. */
+    public CallDigest calls() {
+        return calls;
+    }
+
+    /** Checks the seal of an entry, if it has one. Returns whether the replica may serve. */
+    public boolean beginEntry(Bytes seal) throws MalformedFrameException {
+        if (!seal.isEmpty()) {
+            seals.check(seal);
+        }
+        recorder.beginEntry(seals.roomBytes());
+        trust.setStalled(false);
+        return trust.mayServe();
+    }
+
+    /** Records that the entry which has begun is not applied now. */
+    public void stall() {
+        trust.setStalled(true);
+    }
+
+    /** Follows an entry with a version, before it calls the state machine. */
+    public void raise(Version before, Version raised) {
+        // Builds of the application may have given different replies while they were mixed.
+        boolean isNewBuild = raised.application() > before.application();
+        if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(before))) {
+            digest.begin();
+        }
+        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
+        follow(raised);
+    }
+
+    private void follow(Version group) {
+        hasSeals = Format.SEALS.isPartOf(group);
+        calls = hasSeals ? recorder : calls;
+    }
+
+    public void endEntry(long index, long timeMillis) {
+        EntryOutcome outcome = recorder.endEntry(index, timeMillis);
+        if (outcome != null) {
+            seals.add(outcome);
+        }
+        if (hasBegun) {
+            hasBegun = false;
+            seals.begin(index, timeMillis, (int) digest.mark(), outcome != null);
+        }
+    }
+
+    /**
+     * Returns whether the state at this index may be captured. A seal in the rest of the stored log may refute it. A
+     * requested snapshot waits only for committed entries, because a repair may need it before anything can commit.
+     */
+    public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
+        boolean isReplaying = hasSeals && index < replay.lastIndex() && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
+        return !isReplaying && trust.mayTakeSnapshot();
+    }
+
+    /** Continues with the digest of a snapshot. */
+    public void restore(long index, OptionalLong stored, Version group) {
+        digest.restore(stored);
+        follow(group);
+        trust.setStalled(false);
+        if (hasSeals) {
+            seals.restore(index, (int) digest.mark());
+        }
+    }
+}

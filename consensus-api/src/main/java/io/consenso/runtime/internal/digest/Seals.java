@@ -1,0 +1,195 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.digest;
+
+import io.consenso.Bytes;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.spi.MalformedFrameException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the outcomes of this replica until the log confirms them. A leader writes the outcomes that it has computed into
+ * later entries, as a <em>seal</em>. Each replica that applies a seal compares it with its own, also after a restart.
+ *
+ * <p>A seal has the running digest, so it covers all earlier entries. The last seal therefore decides: one that matches
+ * ends a mismatch with an earlier one, which a leader with a wrong state has written. Thread-safe.
+ */
+public final class Seals {
+    private static final Logger LOG = LoggerFactory.getLogger(Seals.class);
+
+    // A follower can be far ahead of the state machine of its leader.
+    private static final int UNSEALED_MAX = 8_192;
+    private static final long UNSEALED_BYTES_MAX = 2 << 20;
+
+    private final ReplicaContext context;
+    private final Trust trust;
+    private final Replay replay;
+    private final Runnable mismatchChanged;
+    private final SealWriter writer = new SealWriter();
+    private final ArrayDeque<EntryOutcome> unsealed = new ArrayDeque<>(4);
+    private volatile long unsealedBytes;
+
+    /** The digest before the unsealed outcomes. It holds from its index on. */
+    private EntryOutcome base = EntryOutcome.withoutCalls(Long.MAX_VALUE, 0, 0);
+
+    /** The entry at which the digest began anew. Later seals say nothing about earlier entries. */
+    private long begunAt;
+
+    /** The last entry that this leader has put into a seal. */
+    private long takenTo;
+
+    /** The end of the log when the leader changed. Loop lane only. */
+    private long inheritedTo;
+
+    /** @param mismatchChanged called on the apply lane, without a lock */
+    Seals(ReplicaContext context, Trust trust, Replay replay, Runnable mismatchChanged) {
+        this.context = context;
+        this.trust = trust;
+        this.replay = replay;
+        this.mismatchChanged = mismatchChanged;
+    }
+
+    /** Returns the memory for the calls of the next entry. */
+    long roomBytes() {
+        return UNSEALED_BYTES_MAX - unsealedBytes;
+    }
+
+    synchronized boolean hasUnsealed() {
+        return !unsealed.isEmpty();
+    }
+
+    synchronized void add(EntryOutcome outcome) {
+        unsealed.add(outcome);
+        count(outcome.heapBytes());
+        if (unsealed.size() > UNSEALED_MAX) {
+            dropFirst();
+        }
+    }
+
+    /** Records that the digest has begun anew in an entry. That entry needs no seal, unless it has outcomes. */
+    synchronized void begin(long index, long timeMillis, int digest, boolean hasOutcome) {
+        begunAt = index;
+        EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
+        if (unsealed.isEmpty()) {
+            base = begun;
+        } else if (!hasOutcome) {
+            add(begun);
+        }
+    }
+
+    /** Continues from a snapshot, which replaces the state that may have differed. */
+    synchronized void restore(long index, int digest) {
+        unsealed.clear();
+        unsealedBytes = 0;
+        base = EntryOutcome.withoutCalls(index, 0, digest);
+        trust.setMismatch(null);
+    }
+
+    /** Compares a seal with the own outcomes. Repeating it changes nothing. Apply lane. */
+    void check(Bytes seal) throws MalformedFrameException {
+        Mismatch before = trust.mismatch();
+        compare(new SealReader(seal));
+        if (!Objects.equals(before, trust.mismatch())) {
+            mismatchChanged.run();
+        }
+    }
+
+    private synchronized void compare(SealReader seal) throws MalformedFrameException {
+        long build = seal.varint();
+        while (seal.hasMore()) {
+            long index = seal.varint();
+            int digest = seal.fixed(Integer.BYTES);
+            Bytes calls = seal.bytes(seal.fixed(Short.BYTES));
+            while (!unsealed.isEmpty() && unsealed.element().index() <= index) {
+                dropFirst();
+            }
+            Mismatch known = trust.mismatch();
+            if (index < base.index()) {
+                continue;
+            } else if (digest != base.digest() && known == null) {
+                trust.setMismatch(describe(index, digest, calls, build));
+            } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
+                trust.setMismatch(null);
+            }
+        }
+        if (unsealed.isEmpty() && base.heapBytes() > 0) {
+            base = EntryOutcome.withoutCalls(base.index(), base.timeMillis(), base.digest());
+        }
+    }
+
+    private boolean isEndedBy(Mismatch known, long matchingIndex) {
+        return matchingIndex >= known.index() && (known.index() >= begunAt || trust.openMismatch() == null);
+    }
+
+    private Mismatch describe(long index, int digest, Bytes calls, long build) throws MalformedFrameException {
+        Optional<String> found =
+                base.index() == index ? DifferenceText.find(base, calls, context.self()) : Optional.empty();
+        String text = found.orElseGet(() -> "the entries up to " + index + " were acknowledged with the digest "
+                + Integer.toHexString(digest) + ", but " + context.self() + " computes "
+                + Integer.toHexString(base.digest()));
+        if (trust.acceptsDifferences()) {
+            LOG.error("{}: {}; it goes on, because haltOnDivergence is false", context.name(), text);
+        }
+        boolean isBinding = build <= context.version().application() && replay.covers(index, base.timeMillis());
+        return new Mismatch(index, found.isPresent(), isBinding, text);
+    }
+
+    private void dropFirst() {
+        base = unsealed.remove();
+        count(-base.heapBytes());
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
+    private void count(long bytes) {
+        unsealedBytes += bytes;
+    }
+
+    /** Returns whether this leader may seal. It must first have compared itself with the seals of earlier ones. Loop lane. */
+    public boolean maySeal(long appliedIndex) {
+        return appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) && trust.maySeal();
+    }
+
+    /** Returns a seal with the outcomes that this leader has not taken yet, or nothing. Loop lane. */
+    public synchronized Bytes take(long appliedIndex) {
+        if (unsealed.isEmpty() || unsealed.getLast().index() <= takenTo || !maySeal(appliedIndex)) {
+            return Bytes.EMPTY;
+        }
+        writer.begin(context.version().application());
+        for (EntryOutcome outcome : unsealed) {
+            if (outcome.index() > takenTo) {
+                if (!writer.add(outcome)) {
+                    break;
+                }
+                takenTo = outcome.index();
+            }
+        }
+        return writer.end();
+    }
+
+    /**
+     * Returns what a leader that has applied its whole log must still log, or nothing. That includes outcomes whose seal
+     * was lost, and its digest if it has overruled the last seal. Loop lane.
+     */
+    public synchronized Bytes takeRest(long appliedIndex) {
+        takenTo = 0;
+        Bytes seal = take(appliedIndex);
+        if (seal.isEmpty() && trust.mismatch() != null && maySeal(appliedIndex)) {
+            writer.begin(context.version().application());
+            writer.add(base);
+            seal = writer.end();
+        }
+        writer.release();
+        return seal;
+    }
+
+    /** Forgets what was taken, because those entries may be lost. Loop lane. */
+    public synchronized void leaderChanged(long lastIndex) {
+        inheritedTo = lastIndex;
+        takenTo = 0;
+        writer.release();
+    }
+}

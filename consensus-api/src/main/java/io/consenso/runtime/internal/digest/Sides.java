@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.digest;
+
+import io.consenso.Divergence;
+import io.consenso.PeerId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where a replica stands among members that differ.
+ *
+ * @param outvoted the verdict against it
+ * @param undecided its differences from peers that no majority has decided
+ * @param opponents the peers that differ from it and may be right
+ * @param isOldBuild whether all of them run newer builds. A new build never outvotes the one that it replaces
+ * @param isNewBuild whether it differs from older builds, and agrees with none
+ */
+record Sides(
+        Optional<Divergence> outvoted,
+        List<Divergence> undecided,
+        List<PeerId> opponents,
+        boolean isOldBuild,
+        boolean isNewBuild) {
+    static Sides of(PeerId self, List<Divergence> verdicts, Opinions opinions) {
+        Optional<Divergence> outvoted = verdicts.stream()
+                .filter(verdict -> verdict.isOutvoted() && verdict.replica().equals(self))
+                .findFirst();
+        List<Divergence> undecided = verdicts.stream().filter(opinions::isOpen).toList();
+        List<PeerId> named = verdicts.stream().map(Divergence::replica).toList();
+        // A peer that admits a verdict has lost against its own build.
+        List<PeerId> peers = opinions.members().stream()
+                .filter(peer -> !peer.equals(self) && !opinions.reportOf(peer).hasVerdict())
+                .toList();
+        List<PeerId> differing = peers.stream()
+                .filter(peer -> named.contains(peer) != outvoted.isPresent())
+                .toList();
+        List<PeerId> opponents = outvoted.isPresent()
+                ? differing
+                : undecided.stream().map(Divergence::replica).toList();
+        List<PeerId> older =
+                peers.stream().filter(peer -> opinions.isNewer(self, peer)).toList();
+        return new Sides(
+                outvoted,
+                undecided,
+                opponents,
+                !opponents.isEmpty() && opponents.stream().allMatch(peer -> opinions.isNewer(peer, self)),
+                !older.isEmpty() && differing.containsAll(older));
+    }
+
+    boolean isDisputed() {
+        return outvoted.isPresent() || !undecided.isEmpty();
+    }
+
+    /** Returns the verdict that this replica must accept. */
+    Optional<Divergence> lost() {
+        return outvoted.filter(verdict -> !isOldBuild);
+    }
+}

@@ -1,0 +1,108 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.digest;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says what a replica may do with its state, given how its outcomes compare with the seals and with its peers. {@link
+ * Seals} reports a mismatch, which holds the replica at once. A {@link Dispute} then decides. Any thread.
+ */
+public final class Trust {
+    /** Whether the application has chosen to go on in spite of differences. */
+    private final boolean acceptsDifferences;
+
+    private volatile @Nullable Mismatch mismatch;
+    private volatile Ruling ruling = Ruling.NONE;
+    private volatile boolean isStalled;
+
+    /**
+     * What a dispute has decided.
+     *
+     * @param excused a mismatch that does not hold the replica
+     * @param isHeld whether the replica must not serve
+     * @param isWrong whether a majority has outvoted it, and it is not the old build of an upgrade
+     * @param isNewBuild whether it differs from older builds, so that it may have to go back
+     * @param isDisputed whether it differs from a peer, and no majority has confirmed it
+     * @param problem why it is not ready
+     */
+    record Ruling(
+            @Nullable Mismatch excused,
+            boolean isHeld,
+            boolean isWrong,
+            boolean isNewBuild,
+            boolean isDisputed,
+            Optional<String> problem) {
+        static final Ruling NONE = new Ruling(null, false, false, false, false, Optional.empty());
+    }
+
+    public Trust(boolean acceptsDifferences) {
+        this.acceptsDifferences = acceptsDifferences;
+    }
+
+    /** Returns whether replies, answers and events may come from the state. */
+    public boolean mayServe() {
+        return acceptsDifferences || (openMismatch() == null && !ruling.isHeld);
+    }
+
+    /** Returns whether a snapshot may replace the last one, from which another build can still reach the right state. */
+    public boolean mayTakeSnapshot() {
+        return acceptsDifferences || (mayServe() && !ruling.isNewBuild);
+    }
+
+    /** Returns whether a peer may copy the state, and a new version may begin the comparison anew. */
+    public boolean isUndisputed() {
+        return acceptsDifferences || (mayTakeSnapshot() && !ruling.isDisputed);
+    }
+
+    boolean maySeal() {
+        return acceptsDifferences || (mayServe() && !ruling.isWrong);
+    }
+
+    /** Returns why the replica is not ready, if that is because it differs. */
+    public Optional<String> problem() {
+        return acceptsDifferences
+                ? Optional.empty()
+                : ruling.problem.or(() -> Optional.ofNullable(openMismatch()).map(Mismatch::text));
+    }
+
+    boolean acceptsDifferences() {
+        return acceptsDifferences;
+    }
+
+    @Nullable
+    Mismatch mismatch() {
+        return mismatch;
+    }
+
+    /** Returns the mismatch, unless it is excused. */
+    @Nullable
+    Mismatch openMismatch() {
+        Mismatch found = mismatch;
+        return found == null || acceptsDifferences || found.equals(ruling.excused) ? null : found;
+    }
+
+    void setMismatch(@Nullable Mismatch found) {
+        mismatch = found;
+    }
+
+    Ruling ruling() {
+        return ruling;
+    }
+
+    void setRuling(Ruling decided) {
+        ruling = decided;
+    }
+
+    /** Returns whether a held replica has stopped before an entry whose replies a caller awaits here. */
+    public boolean isStalled() {
+        return isStalled;
+    }
+
+    void setStalled(boolean stalled) {
+        if (isStalled != stalled) {
+            isStalled = stalled;
+        }
+    }
+}

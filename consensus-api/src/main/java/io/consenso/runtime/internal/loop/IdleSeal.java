@@ -1,0 +1,55 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.loop;
+
+import io.consenso.engine.Engine;
+import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.log.LogTail;
+import io.consenso.runtime.internal.node.Duty;
+import java.time.Duration;
+
+/**
+ * Seals the outcomes of the last commands when no further entry has taken them along. It belongs to the routine of a
+ * leader, so it also works on the {@link ShortPath}. Loop lane only.
+ */
+final class IdleSeal {
+    /** A shorter wait would double the entries of more workloads. Outcomes have no seal for this long. */
+    private static final long WAIT_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final LogTail tail;
+    private final ApplyLane apply;
+    private final Ordering ordering;
+
+    /** The end of the log when the wait began; -1 if the next one must begin. */
+    private long lastIndex = -1;
+
+    private long dueAtNanos = Duty.NEVER;
+
+    IdleSeal(LogTail tail, ApplyLane apply, Ordering ordering) {
+        this.tail = tail;
+        this.apply = apply;
+        this.ordering = ordering;
+    }
+
+    /** Call it before a poll, if this replica may propose. One that is about to stop does not wait. */
+    void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
+        if (dueAtNanos != Duty.NEVER && (isStopping || nowNanos >= dueAtNanos)) {
+            boolean isDone = apply.appliedIndex() >= tail.lastIndex()
+                    && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
+                    && !ordering.proposeSeal(engine);
+            dueAtNanos = isDone ? Duty.NEVER : nowNanos + WAIT_NANOS;
+        }
+    }
+
+    /** Follows a poll. Returns when {@link #proposeIfDue} must be called, or {@link Duty#NEVER}. */
+    long follow(boolean mayPropose, long nowNanos) {
+        if (!mayPropose) {
+            lastIndex = -1;
+            dueAtNanos = Duty.NEVER;
+        } else if (lastIndex != tail.lastIndex()) {
+            lastIndex = tail.lastIndex();
+            dueAtNanos = nowNanos + WAIT_NANOS;
+        }
+        return dueAtNanos;
+    }
+}

@@ -1,0 +1,96 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.ConsensusException;
+import io.consenso.SimpleStateMachine;
+import io.consenso.StateView;
+import io.consenso.ViewableState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+
+/** A balance. The builds differ only in the command {@code 100}, so that a single entry shows a difference. */
+final class Account extends SimpleStateMachine<String, Long> implements ViewableState {
+    /** What a build does with the command {@code 100}. */
+    enum Build {
+        FIRST,
+        REJECTS,
+        ADDS_36,
+        WRITES_OTHER_ROW,
+        SWAPS_WRITES
+    }
+
+    private final Build build;
+    long balance;
+
+    /** Is in the snapshots and the checks, but in no outcome. */
+    long hidden;
+
+    Account(Build build) {
+        super(Codec.UTF8, Codec.LONG);
+        this.build = build;
+    }
+
+    @Override
+    protected Long apply(String command) {
+        Build acting = command.equals("100") ? build : Build.FIRST;
+        if (acting == Build.REJECTS) {
+            throw new ConsensusException.Rejected("unknown command");
+        }
+        balance += acting == Build.ADDS_36 ? 36 : Long.parseLong(command);
+        if (acting == Build.SWAPS_WRITES) {
+            write("last", "overwritten");
+            write("last", command);
+            context().schedule("audit", Long.MAX_VALUE - 1, "0");
+            write("balance", "" + balance);
+        } else {
+            write("balance", "" + balance);
+            write("last", acting == Build.WRITES_OTHER_ROW ? "one hundred" : command);
+            context().schedule("audit", Long.MAX_VALUE - 1, "0");
+        }
+        return balance;
+    }
+
+    private void write(String key, String value) {
+        effects().digestRow("fields", Bytes.ofUtf8(key), Bytes.ofUtf8(value));
+    }
+
+    @Override
+    protected Long answer() {
+        return balance;
+    }
+
+    @Override
+    public StateView view(long index) {
+        Bytes answer = Bytes.ofLong(balance);
+        Snapshot all = snapshot();
+        return new StateView() {
+            @Override
+            public Bytes query(Bytes query) {
+                return answer;
+            }
+
+            @Override
+            public boolean writeTo(OutputStream out) throws IOException {
+                all.writeTo(out);
+                return true;
+            }
+        };
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return Bytes.concat(List.of(Bytes.ofLong(balance), Bytes.ofLong(hidden)))::writeTo;
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        Bytes all = Bytes.readFrom(in);
+        balance = all.slice(0, Long.BYTES).toLong();
+        hidden = all.slice(Long.BYTES).toLong();
+    }
+}

@@ -1,0 +1,92 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Health;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.runtime.Replica;
+import io.consenso.tests.runtime.change.Account.Build;
+import io.consenso.tests.runtime.fixture.ClusterTest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The common part of the tests whose members run different builds of {@link Account}. */
+abstract class BuildsTest extends ClusterTest<Account> {
+    private final Map<PeerId, Build> builds = new HashMap<>();
+    private final Map<PeerId, Integer> versions = new HashMap<>();
+
+    @Override
+    public Account machine(PeerId peer) {
+        return new Account(builds.getOrDefault(peer, Build.FIRST));
+    }
+
+    @Override
+    public void forget() {
+        builds.clear();
+        versions.clear();
+    }
+
+    PeerId begin(int size) {
+        prepare(size, 1);
+        cluster.options(peer -> options.version(versions.getOrDefault(peer, 1)).build())
+                .start();
+        PeerId leader = cluster.awaitLeader(SOON);
+        add(leader, 1);
+        run(1_000);
+        return leader;
+    }
+
+    /** Crashes these members together, and starts them with this build. */
+    void restart(List<PeerId> peers, Build build, int version) {
+        peers.stream().filter(peer -> node(peer).isUp()).forEach(cluster::crash);
+        for (PeerId peer : peers) {
+            builds.put(peer, build);
+            versions.put(peer, version);
+            cluster.restart(peer);
+        }
+        runUntil(() -> peers.stream().allMatch(peer -> cluster.replica(peer).isPresent()));
+    }
+
+    void upgrade(PeerId peer, Build build, int version) {
+        restart(List.of(peer), build, version);
+        runUntil(() -> health(peer).isReady() || cluster.isHalted(peer));
+    }
+
+    void lead(PeerId peer) {
+        run(1_000);
+        PeerId leader = cluster.awaitLeader(SOON);
+        if (!leader.equals(peer)) {
+            cluster.await(cluster.transferLeadership(leader, peer), SOON);
+        }
+    }
+
+    Replica replica(PeerId peer) {
+        return cluster.replica(peer).orElseThrow();
+    }
+
+    Health health(PeerId peer) {
+        return replica(peer).health();
+    }
+
+    long add(PeerId peer, long amount) {
+        return cluster.await(send(peer, Long.toString(amount)), SOON).toLong();
+    }
+
+    CompletableFuture<Bytes> query(PeerId peer) {
+        return cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE);
+    }
+
+    void assertAllServe(long balance) {
+        run(6_000);
+        for (PeerId peer : cluster.peers()) {
+            assertThat(health(peer).problem()).as("%s", peer).isEmpty();
+            assertThat(cluster.await(query(peer), SOON).toLong()).isEqualTo(balance);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import io.consenso.tests.runtime.fixture.Protocol;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.tests.runtime.change.Account.Build;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The same log never silently gives another state. */
+class SealTest extends BuildsTest {
+    @ParameterizedTest
+    @CsvSource({"1, 1", "1, 2", "3, 1", "3, 2"})
+    void aBuildWithAnotherOutcomeStopsBeforeItServesAndTheFormerOneBringsAllBack(int size, int version) {
+        add(begin(size), 100);
+        run(200);
+        options.snapshotEvery(1, 1, Duration.ofMillis(1));
+        restart(cluster.peers(), Build.REJECTS, version);
+        List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+        cluster.peers().forEach(peer -> answers.addAll(List.of(query(peer), send(peer, "0"))));
+        run(10_000);
+
+        assertThat(answers).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(cluster.halted()).hasSize(size).allSatisfy((peer, cause) -> assertThat(cause)
+                .hasMessageMatching("the command '100' in entry \\d+ was acknowledged with the reply 101 and 3 changes,"
+                        + " but " + peer + " computes the rejection 'unknown command'; start the build that .*"));
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    /** For a planted bug, whose scenario runs without JUnit. */
+    void aSoleMemberStops() {
+        aBuildWithAnotherOutcomeStopsBeforeItServesAndTheFormerOneBringsAllBack(1, 1);
+    }
+
+    /** For a planted bug, whose scenario runs without JUnit. */
+    void aSoleMemberStopsInMultiPaxos() {
+        protocol = Protocol.PAXOS;
+        aSoleMemberStops();
+    }
+
+    @Test
+    void theMessageShowsTheRowThatDiffers() {
+        PeerId only = begin(1);
+        add(only, 100);
+        add(only, 1);
+        restart(cluster.peers(), Build.WRITES_OTHER_ROW, 1);
+        run(5_000);
+
+        assertThat(cluster.halted().get(only)).hasMessageContaining("the row 'last' of fields = 'one hundred'");
+    }
+
+    @Test
+    void aMemberThatWasDownDoesNotHelpAWrongBuildToAMajority() {
+        PeerId leader = begin(3);
+        cluster.crash(others(leader).get(0));
+        add(leader, 100);
+        run(1_000);
+        restart(cluster.peers(), Build.ADDS_36, 1);
+        run(10_000);
+
+        assertThat(cluster.peers()).noneMatch(peer -> health(peer).isReady());
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
+    void twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog() {
+        PeerId right = begin(3);
+        add(right, 100);
+        run(200);
+        restart(others(right), Build.ADDS_36, 1);
+        run(10_000);
+
+        assertThat(cluster.halted()).containsOnlyKeys(others(right));
+        restart(others(right), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
+    void theOrderOfWritesDoesNotCount() {
+        PeerId leader = begin(3);
+        for (PeerId peer : cluster.peers()) {
+            add(leader, 100);
+            upgrade(peer, Build.SWAPS_WRITES, 1);
+        }
+        assertAllServe(301);
+    }
+
+    @Test
+    void theOptionAcceptsAnotherOutcomeOnce() {
+        add(begin(3), 100);
+        run(200);
+        options.haltOnDivergence(false);
+        restart(cluster.peers(), Build.ADDS_36, 1);
+        assertAllServe(37);
+
+        options.haltOnDivergence(true);
+        restart(cluster.peers(), Build.ADDS_36, 1);
+        assertAllServe(37);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void onlyTheIdleEndOfTheLogCostsAnEntry(int libraryVersion) {
+        options.libraryVersion(libraryVersion);
+        PeerId leader = begin(3);
+        long before = cluster.status(leader).commitIndex();
+        for (int i = 0; i < 20; i++) {
+            add(leader, 1);
+        }
+        run(5_000);
+
+        assertThat(cluster.status(leader).commitIndex() - before).isEqualTo(libraryVersion == 3 ? 20 : 21);
+    }
+}
