@@ -4,6 +4,8 @@ package io.consenso;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The reason why a command or a query failed. Each subclass documents whether the command was applied and whether the
@@ -154,6 +156,10 @@ public abstract sealed class ConsensusException extends RuntimeException {
     public static final class Rejected extends ConsensusException {
         private static final long serialVersionUID = 1L;
         private static final int MESSAGE_LENGTH_MAX = 1_000;
+        private static final Pattern CODE = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+
+        /** The code is a part of the message, which every version of the library stores and passes on unchanged. */
+        private static final Pattern PREFIX = Pattern.compile("\\[code=(" + CODE.pattern() + ")] ");
 
         /**
          * The JVM throws these exceptions itself, and omits their messages in compiled code
@@ -169,6 +175,41 @@ public abstract sealed class ConsensusException extends RuntimeException {
         /** Creates the exception with the reason. A state machine may throw it to reject a command. */
         public Rejected(String message) {
             super(message);
+        }
+
+        /**
+         * Creates the exception with a code, by which callers tell rejections apart. The message is {@code [code=CODE]
+         * reason}.
+         *
+         * @param code 1 to 64 ASCII letters, digits and {@code _ . -}, such as the name of an enum constant
+         * @throws IllegalArgumentException if the code has another form
+         */
+        public Rejected(String code, String reason) {
+            super(prefix(code) + reason);
+        }
+
+        private static String prefix(String code) {
+            if (!CODE.matcher(code).matches()) {
+                throw new IllegalArgumentException(
+                        "a code has 1 to 64 ASCII letters, digits and _ . -, but is " + ForeignText.quoted(code));
+            }
+            return "[code=" + code + "] ";
+        }
+
+        /**
+         * Returns the code that the state machine gave, if any. It is read from the start of the message, so do not begin
+         * a message without a code with text from a caller.
+         */
+        public Optional<String> code() {
+            Matcher prefix = PREFIX.matcher(String.valueOf(getMessage()));
+            return prefix.lookingAt() ? Optional.of(prefix.group(1)) : Optional.empty();
+        }
+
+        /** Returns the message without the code. */
+        public String reason() {
+            String message = String.valueOf(getMessage());
+            Matcher prefix = PREFIX.matcher(message);
+            return prefix.lookingAt() ? message.substring(prefix.end()) : message;
         }
 
         /**
