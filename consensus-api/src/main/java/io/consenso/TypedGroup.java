@@ -36,6 +36,16 @@ public final class TypedGroup<C, Q, R, E> {
         return call(schema.commands(), command, bytes -> group.propose(bytes, version));
     }
 
+    /** Submits a command like {@link #propose(Object)}, and returns the type of reply that the command declares. */
+    public <T extends R> CompletableFuture<T> submit(TypedRequest<? extends C, T> command) {
+        return narrowed(propose(plain(command)));
+    }
+
+    /** Submits a command like {@link #propose(Object, int)}, and returns the type of reply that the command declares. */
+    public <T extends R> CompletableFuture<T> submit(TypedRequest<? extends C, T> command, int version) {
+        return narrowed(propose(plain(command), version));
+    }
+
     /** Submits a linearizable query without content, which {@link SimpleStateMachine#answer()} answers. */
     public CompletableFuture<R> query() {
         return query(ReadMode.LINEARIZABLE);
@@ -56,6 +66,16 @@ public final class TypedGroup<C, Q, R, E> {
         return call(schema.queries(), query, bytes -> group.query(bytes, mode));
     }
 
+    /** Submits a linearizable query, and returns the type of reply that the query declares. */
+    public <T extends R> CompletableFuture<T> ask(TypedRequest<? extends Q, T> query) {
+        return ask(query, ReadMode.LINEARIZABLE);
+    }
+
+    /** Submits a query, and returns the type of reply that the query declares. */
+    public <T extends R> CompletableFuture<T> ask(TypedRequest<? extends Q, T> query, ReadMode mode) {
+        return narrowed(query(plain(query), mode));
+    }
+
     /** Returns the change feed from a position on; see {@link GroupCalls#events}. */
     public Flow.Publisher<FeedEvent<E>> events(EventPosition from) {
         Flow.Publisher<FeedEvent<Bytes>> events = group.events(from);
@@ -70,6 +90,16 @@ public final class TypedGroup<C, Q, R, E> {
     /** Returns a position that includes all answered commands, for {@link ReadMode#atLeast(GroupPosition)}. */
     public GroupPosition position() {
         return group.position();
+    }
+
+    @SuppressWarnings("unchecked") // the request declares that it is a K
+    private static <K> K plain(TypedRequest<K, ?> request) {
+        return (K) request;
+    }
+
+    @SuppressWarnings("unchecked") // the request declares that its reply is a T
+    private <T extends R> CompletableFuture<T> narrowed(CompletableFuture<R> reply) {
+        return (CompletableFuture<T>) reply;
     }
 
     private <T> CompletableFuture<R> call(Codec<T> codec, T request, Function<Bytes, CompletableFuture<Bytes>> submit) {
