@@ -47,6 +47,10 @@
     <module>integrations/micrometer</module>
     <module>cli</module>
     <module>examples</module>
+    <module>integrations/jackson2</module>
+    <module>integrations/jackson3</module>
+    <module>integrations/protobuf</module>
+    <module>tests/codecs</module>
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot-starter</module>
@@ -97,6 +101,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <gson.version>2.15.0</gson.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <jedis.version>8.0.2</jedis.version>
     <xz.version>1.12</xz.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -146,6 +151,21 @@
       <dependency>
         <groupId>io.consenso</groupId>
         <artifactId>consensus-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-jackson2</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-jackson3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-protobuf</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

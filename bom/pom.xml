@@ -55,6 +55,21 @@
       </dependency>
       <dependency>
         <groupId>io.consenso</groupId>
+        <artifactId>consensus-jackson2</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-jackson3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
+        <artifactId>consensus-protobuf</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.consenso</groupId>
         <artifactId>consensus-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

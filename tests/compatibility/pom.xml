@@ -30,6 +30,28 @@
       <artifactId>consensus-examples</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson3</artifactId>
+      <scope>test</scope>
+      <!-- Jackson 2 brings a newer version of the annotations. -->
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-protobuf</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Some released scripts start classes of the lab. -->
     <dependency>
       <groupId>io.consenso</groupId>

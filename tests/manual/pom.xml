@@ -30,6 +30,16 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
+      <artifactId>consensus-protobuf</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
       <scope>test</scope>
     </dependency>

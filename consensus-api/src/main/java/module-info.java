@@ -17,7 +17,7 @@
  *
  * <p>The packages {@code spi} and {@code engine} are for authors of transports, storages and protocols.
  */
-@SuppressWarnings("module") // the testkit and the engines are compiled later
+@SuppressWarnings("module") // the testkit, the engines and the codecs are compiled later
 module io.consenso.api {
     requires static transitive org.jspecify;
     requires com.google.protobuf;
@@ -32,6 +32,9 @@ module io.consenso.api {
             io.consenso.paxos,
             io.consenso.raft;
     exports io.consenso.forwarding;
+    exports io.consenso.internal.json to
+            io.consenso.jackson2,
+            io.consenso.jackson3;
     exports io.consenso.runtime;
     exports io.consenso.runtime.internal.wire to
             io.consenso.testkit;

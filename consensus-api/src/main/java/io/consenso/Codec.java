@@ -6,12 +6,10 @@ import java.util.function.Function;
 
 /**
  * Converts values to bytes and back. Must be thread-safe. Equal values must give equal bytes on all replicas, because the
- * replicas compare their replies and events; so give maps and sets an order.
+ * replicas compare their replies and events.
  *
- * <pre>{@code
- * Codec.of(Transfer::toByteArray, Transfer::parseFrom)                        // Protocol Buffers
- * Codec.of(json::writeValueAsBytes, bytes -> json.readValue(bytes, Transfer.class))  // Jackson
- * }</pre>
+ * <p>The modules {@code consensus-jackson2}, {@code consensus-jackson3} and {@code consensus-protobuf} have codecs that
+ * keep this rule and let types evolve. The default settings of these libraries do not keep it.
  *
  * @param <T> the type of the values
  */

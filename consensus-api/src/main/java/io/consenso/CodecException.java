@@ -10,4 +10,9 @@ public final class CodecException extends IllegalArgumentException {
     public CodecException(Exception cause) {
         super(cause.getClass().getName(), cause);
     }
+
+    /** Creates the exception with a reason. It can become a part of a rejection, so it must be equal on all replicas. */
+    public CodecException(String message) {
+        super(message);
+    }
 }

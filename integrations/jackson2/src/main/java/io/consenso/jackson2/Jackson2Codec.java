@@ -1,0 +1,78 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.jackson2;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.consenso.Codec;
+import io.consenso.CodecException;
+import io.consenso.internal.json.JsonCodec;
+import io.consenso.internal.json.TypeCheck;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Creates codecs that store records as JSON. Equal values give equal bytes in every JVM, and the same bytes as with
+ * Jackson 3.
+ *
+ * <pre>{@code
+ * sealed interface Order {}
+ * record Buy(String item, int count) implements Order {}
+ *
+ * Codec<Order> orders = Jackson2Codec.of(Order.class);
+ * }</pre>
+ *
+ * <ul>
+ *   <li>A field is left out if it is null, an empty {@code Optional}, or a primitive with zero or false. So a new field
+ *       changes no bytes until it has a value.
+ *   <li>A value of a sealed type is stored with the simple name of its class.
+ *   <li>To rename a class, keep its stored name with {@code @JsonTypeName}. For a field or an enum constant, use
+ *       {@code @JsonProperty}.
+ *   <li>An unknown class, field or constant fails with {@link CodecException}, like all other bad input.
+ * </ul>
+ *
+ * <p>The methods throw {@link IllegalArgumentException} for a type that could not be decoded again. They inspect the whole
+ * type, so create each codec once. Codecs are thread-safe.
+ */
+public final class Jackson2Codec {
+    private Jackson2Codec() {}
+
+    /** Returns a codec for a class. */
+    public static <T> Codec<T> of(Class<T> type) {
+        return of(type, mapper -> {});
+    }
+
+    /** Returns a codec for a type with arguments, such as {@code new TypeReference<List<Order>>() {}}. */
+    public static <T> Codec<T> of(TypeReference<T> type) {
+        return of(type, mapper -> {});
+    }
+
+    /**
+     * Returns a codec for a class, with further settings such as serializers or mix-ins. They override those of this class,
+     * and must be equal on all replicas and clients.
+     */
+    public static <T> Codec<T> of(Class<T> type, Consumer<JsonMapper.Builder> settings) {
+        return create(type, settings);
+    }
+
+    /** Returns a codec for a type with arguments, with further settings; see {@link #of(Class, Consumer)}. */
+    public static <T> Codec<T> of(TypeReference<T> type, Consumer<JsonMapper.Builder> settings) {
+        return create(type.getType(), settings);
+    }
+
+    private static <T> Codec<T> create(Type declared, Consumer<JsonMapper.Builder> settings) {
+        JsonMapper.Builder builder = StrictMapper.builder();
+        settings.accept(builder);
+        JsonMapper mapper = builder.build();
+        JavaType type = mapper.constructType(declared);
+        TypeCheck.check(new MapperModel(mapper), type);
+        ObjectWriter writer = mapper.writerFor(mapper.getTypeFactory().constructCollectionType(List.class, type))
+                .with(new SetMarker());
+        ObjectReader reader = mapper.readerFor(type);
+        return new JsonCodec<T>(type.getRawClass(), writer::writeValueAsString, reader::readValue);
+    }
+}

@@ -1,0 +1,79 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.jackson3;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.consenso.internal.json.SealedTypes;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.jsontype.NamedType;
+
+/** Supplies the annotations that the application has left out: for sealed types, and for fields without a value. */
+final class DefaultAnnotations extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1L;
+
+    /** With the others, the input names a class, or a field that is left out changes the class. */
+    private static final Set<JsonTypeInfo.Id> SAFE_IDS =
+            Set.of(JsonTypeInfo.Id.NAME, JsonTypeInfo.Id.SIMPLE_NAME, JsonTypeInfo.Id.CUSTOM, JsonTypeInfo.Id.NONE);
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@type")
+    private interface Named {}
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+        JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, annotated);
+        if (declared == null) {
+            return isHierarchy(annotated)
+                    ? JsonTypeInfo.Value.from(Named.class.getAnnotation(JsonTypeInfo.class))
+                    : null;
+        } else if (!SAFE_IDS.contains(declared.getIdType())) {
+            throw new IllegalArgumentException("@JsonTypeInfo uses " + declared.getIdType() + "; use NAME");
+        }
+        return declared;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
+        if (annotated.hasAnnotation(JsonSubTypes.class)) {
+            return super.findSubtypes(config, annotated);
+        }
+        return isHierarchy(annotated)
+                ? SealedTypes.subtypes(annotated.getRawType()).stream()
+                        .map(NamedType::new)
+                        .toList()
+                : null;
+    }
+
+    @Override
+    public String findTypeName(MapperConfig<?> config, AnnotatedClass type) {
+        String declared = super.findTypeName(config, type);
+        return declared == null || declared.isEmpty() ? type.getRawType().getSimpleName() : declared;
+    }
+
+    @Override
+    public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
+        JsonInclude.Value declared = super.findPropertyInclusion(config, annotated);
+        if (annotated instanceof AnnotatedMember field
+                && declared.getValueInclusion() == JsonInclude.Include.USE_DEFAULTS
+                && !field.getDeclaringClass().isAnnotationPresent(JsonInclude.class)
+                && !Boolean.TRUE.equals(hasRequiredMarker(config, field))) {
+            return declared.withValueInclusion(
+                    field.getRawType().isPrimitive()
+                            ? JsonInclude.Include.NON_DEFAULT
+                            : JsonInclude.Include.NON_ABSENT);
+        }
+        return declared;
+    }
+
+    private static boolean isHierarchy(Annotated annotated) {
+        return annotated instanceof AnnotatedClass && SealedTypes.isHierarchy(annotated.getRawType());
+    }
+}
