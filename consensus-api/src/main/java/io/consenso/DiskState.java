@@ -4,6 +4,7 @@ package io.consenso;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Advanced: keeps a replicated state in files, for another database than that of {@code RocksStateMachine}. Implement it
@@ -13,8 +14,10 @@ import java.nio.file.Path;
  * directory anew from the newest snapshot, and then applies the log after it. So the state needs no write-ahead log, no
  * sync and no applied index. It must not keep data anywhere else.
  *
- * <p><b>Disk errors.</b> If a command or a query throws an {@link IOException}, or an exception that has one among its
- * causes, this replica halts. Throw {@link ConsensusException.Rejected} for bad input, or all replicas would halt.
+ * <p><b>Disk errors.</b> Keep the first error of the disk, and return it from {@link #diskError}; this replica then halts. A
+ * command may also throw an {@link java.io.IOError}. An exception does not halt, whatever its class or cause, because
+ * parsers throw an {@link IOException} for bad input, too. It counts as the reply, and this replica then differs from the
+ * others.
  *
  * <p>The methods are called one at a time, like the other methods of the state, unless they say otherwise.
  */
@@ -51,6 +54,14 @@ public interface DiskState {
      */
     default boolean isIntact(String name, Path file) throws IOException {
         return true;
+    }
+
+    /**
+     * Returns the first error that the state has had from its disk since {@link #open}. The replica asks after each command
+     * and query, and halts in place of the reply. Must be fast. May be called on any thread, also while the state is closed.
+     */
+    default Optional<IOException> diskError() {
+        return Optional.empty();
     }
 
     /** Called after the commands of each log entry, before any query or capture. Writes what they have buffered. */

@@ -73,7 +73,20 @@ public final class Schema<C, Q, R, E> {
     }
 
     Bytes encodeReply(R reply) {
-        return replies.encode(Objects.requireNonNull(reply, "the reply is null"));
+        return encode(replies, Objects.requireNonNull(reply, "the reply is null"));
+    }
+
+    /** A codec changes no state, so an overflow of the stack in it need not halt the replica. */
+    static <T> Bytes encode(Codec<T> codec, T value) {
+        try {
+            return codec.encode(value);
+        } catch (StackOverflowError e) {
+            throw tooDeep(e);
+        }
+    }
+
+    static IllegalArgumentException tooDeep(StackOverflowError cause) {
+        return new IllegalArgumentException("the value is nested too deeply", cause);
     }
 
     /** The message of a decoder may differ between replicas, so the rejection does not contain it. */

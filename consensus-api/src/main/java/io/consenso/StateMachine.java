@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
+import java.util.Optional;
+
 /**
  * An application's state, replicated actively: every replica executes the same commands in the same order (Schneider,
  * 1990, "Implementing fault-tolerant services using the state machine approach").
@@ -33,7 +35,18 @@ public non-sealed interface StateMachine extends ReplicatedState {
      * <p>An {@code Error} halts this replica. Throw one if the state is corrupt or a local resource fails. An
      * {@code UncheckedIOException} from a local disk would count as the reply, and the replicas would differ.
      *
-     * <p>Limit the size of one reply. An {@code OutOfMemoryError} here would halt every replica, also after a restart.
+     * <p>Limit the size of one reply, and the depth of a recursion. An {@code OutOfMemoryError} or a {@code
+     * StackOverflowError} here would halt every replica, also after a restart. Only an overflow inside a {@link Codec}
+     * counts as an exception.
      */
     Bytes apply(Command command);
+
+    /**
+     * Returns a codec that can decode every valid payload of {@link #apply}. The member that receives a command tries it,
+     * on any thread. If it fails, the caller gets {@link ConsensusException.Rejected}, and the command does not enter the
+     * log. The replica asks once, when it starts. By default, all commands enter the log.
+     */
+    default Optional<Codec<?>> admissionCodec() {
+        return Optional.empty();
+    }
 }

@@ -3,11 +3,12 @@
 package io.consenso;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
  * A {@link StateMachine} that takes and returns the application's own types. The rules of that interface hold. A command
- * that cannot be decoded is rejected with the same message on every replica.
+ * that cannot be decoded is rejected before it enters the log; see {@link #admissionCodec}.
  *
  * <p>Extend {@link SimpleStateMachine} if you need neither events nor several kinds of queries, and {@code
  * RocksStateMachine} for a state on disk.
@@ -52,6 +53,21 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
     public Bytes apply(Command command) {
         C decoded = schema.decodeCommand(command.payload());
         return schema.encodeReply(apply(decoded, new CommandContext<>(schema, command, effects)));
+    }
+
+    /**
+     * Returns the codec of the commands, unless a subclass overrides {@link #apply(Command)}, where it may unwrap the
+     * payload. Each replica then rejects a command that cannot be decoded when it applies it, with the same message.
+     */
+    @Override
+    public Optional<Codec<?>> admissionCodec() {
+        try {
+            boolean isOwn = getClass().getMethod("apply", Command.class).getDeclaringClass() == TypedStateMachine.class;
+            return isOwn ? Optional.of(schema.commands()) : Optional.empty();
+        } catch (NoSuchMethodException | NoClassDefFoundError e) {
+            // Another method of the subclass may name a class of an optional library.
+            return Optional.empty();
+        }
     }
 
     @Override

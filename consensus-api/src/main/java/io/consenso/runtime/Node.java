@@ -201,8 +201,8 @@ public final class Node implements AutoCloseable {
     /**
      * Closes all replicas, then the transport and the storage. Calling it again has no effect. If another thread is
      * starting or closing a replica, this method does not wait for it, because that thread may wait for a callback that
-     * closes the node. Then that thread closes the transport and the storage. Waits as {@link Replica#close} does, and
-     * at most five seconds for the listeners of all groups together.
+     * closes the node. Then that thread closes the transport and the storage. Waits as {@link Replica#close} does. Its
+     * limits for snapshots and for listeners hold for all groups together.
      */
     @Override
     public void close() throws IOException {

@@ -370,7 +370,11 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * seconds if no voter takes over. Unanswered commands fail with {@code OutcomeUnknown} if they were sent, and with
      * {@code Halted} if not. Calling it again has no effect.
      *
-     * <p>Waits for the state machine, for callbacks of successful futures and for a snapshot that is being written.
+     * <p>If the state has changed since the last snapshot, takes one for at most two seconds, so that the next start
+     * applies no command again; see {@link ReplicaOptions.Builder#snapshotOnClose}. If a call for that snapshot hangs for
+     * five more seconds, this method returns, and the group and the storage stay in use until that call ends.
+     *
+     * <p>Waits for the state machine, for callbacks of successful futures and for an earlier snapshot that is being written.
      * Waits at most five seconds for listeners and other callbacks, and never for code that has called {@code
      * System.exit}. An interrupt does not end the wait, and stays set.
      */
@@ -381,9 +385,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     }
 
     void close(long handOverUntilNanos, CloseWait wait) {
-        if (running.close(handOverUntilNanos, wait)) {
-            node.release(group);
-        }
+        running.close(handOverUntilNanos, wait, () -> node.release(group));
     }
 
     boolean servesClients() {

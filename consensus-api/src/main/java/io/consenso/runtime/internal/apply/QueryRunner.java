@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueryRunner {
     private final ReplicatedState machine;
-    private final boolean isOnDisk;
+    private final Optional<DiskState> disk;
 
     /** Null if the state machine has no views. */
     private final @Nullable ParallelQueries parallel;
@@ -56,7 +57,7 @@ final class QueryRunner {
             BooleanSupplier isEnding,
             Consumer<Throwable> fault) {
         this.machine = machine;
-        isOnDisk = machine.feature(DiskState.class).isPresent();
+        disk = machine.feature(DiskState.class);
         parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
         this.requests = requests;
         reads = requests.reads();
@@ -102,7 +103,7 @@ final class QueryRunner {
             fail(read, t);
             return;
         }
-        Surroundings.isolate(Reads.Read::complete, read, reply);
+        complete(read, reply);
     }
 
     private void answerFromView(ParallelQueries lanes, Reads.Read read, long appliedIndex) {
@@ -114,15 +115,30 @@ final class QueryRunner {
         }
     }
 
+    private void complete(Reads.Read read, Bytes reply) {
+        if (!haltsForDisk(read)) {
+            Surroundings.isolate(Reads.Read::complete, read, reply);
+        }
+    }
+
+    /** A query changes nothing, so the state is valid whatever it has thrown. */
     private void fail(Reads.Read read, Throwable thrown) {
-        if (isOnDisk && thrown instanceof IOError) {
-            fault.accept(thrown);
-            callbacks.fail(
-                    read.future(),
-                    new ConsensusException.Halted("the disk of this replica has failed: " + thrown, thrown));
-        } else {
+        if (!haltsForDisk(read)) {
             Surroundings.isolate(() -> read.fail(thrown));
         }
+    }
+
+    /** Returns whether the state has seen an error of its disk. If so, halts the replica and fails the query. */
+    private boolean haltsForDisk(Reads.Read read) {
+        Optional<IOException> error = disk.flatMap(DiskState::diskError);
+        if (error.isEmpty()) {
+            return false;
+        }
+        IOError cause = new IOError(error.get());
+        fault.accept(cause);
+        callbacks.fail(
+                read.future(), new ConsensusException.Halted("the disk of this replica has failed: " + cause, cause));
+        return true;
     }
 
     /** A query that runs beside the apply lane. */
@@ -143,11 +159,6 @@ final class QueryRunner {
                 // The view is released first, because a callback may close the replica.
                 try {
                     reply = read.future().isDone() ? Bytes.EMPTY : view.call(read::runOn);
-                } catch (Exception e) {
-                    if (isOnDisk && !read.hasFunction()) {
-                        DiskErrors.escalate(e);
-                    }
-                    throw e;
                 } finally {
                     view.release();
                 }
@@ -155,7 +166,7 @@ final class QueryRunner {
                 fail(read, t);
                 return;
             }
-            Surroundings.isolate(Reads.Read::complete, read, reply);
+            complete(read, reply);
         }
 
         @Override

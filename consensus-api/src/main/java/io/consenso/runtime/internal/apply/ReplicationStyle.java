@@ -10,6 +10,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
@@ -17,6 +18,7 @@ import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.io.InputStream;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Hides the differences between the three replication styles from the rest of the runtime. */
 public sealed interface ReplicationStyle {
@@ -33,6 +35,11 @@ public sealed interface ReplicationStyle {
      *     replication
      */
     Bytes apply(Command command, Bytes companion);
+
+    /** Returns the check of commands before they enter the log, if the state has one. */
+    default Optional<Admission> newAdmission(String replica) {
+        return Optional.empty();
+    }
 
     /** Creates the object that forms entries on the leader. The executor runs steps that need the state machine. */
     default EntryMaker newEntryMaker(PrimaryTurn.Executor executor) {
@@ -140,6 +147,11 @@ public sealed interface ReplicationStyle {
 
     /** Every replica executes every command. */
     record Active(StateMachine state) implements ReplicationStyle {
+        @Override
+        public Optional<Admission> newAdmission(String replica) {
+            return state.admissionCodec().flatMap(codec -> Admission.of(replica, codec));
+        }
+
         @Override
         public EntryMaker newEntryMaker(PrimaryTurn.Executor executor) {
             return new EntryMaker() {};

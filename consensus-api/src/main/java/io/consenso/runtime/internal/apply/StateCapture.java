@@ -12,6 +12,7 @@ import io.consenso.runtime.internal.files.LiveDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotCodec;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.proto.SnapshotHeader;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,12 @@ public final class StateCapture {
     private Optional<Membership> members = Optional.empty();
 
     private long timerAtNanos = Long.MAX_VALUE;
+
+    // The number of changes of the state in the snapshot that began last, and in the newest stored one.
+    private long capturedChanges;
+    private long storedChanges;
+
+    private @Nullable LastSnapshot last;
 
     /** Connects the captured states with the stored snapshots. */
     public interface Events {
@@ -121,8 +129,40 @@ public final class StateCapture {
         captureIfDue();
     }
 
+    /** Captures the state of a closing replica, after the snapshot in progress, if it has changed and is not large. */
+    void captureLast(LastSnapshot request) {
+        last = request;
+        captureIfDue();
+    }
+
+    /** Returns whether a closing replica waits for a snapshot that has not begun. */
+    boolean isLastWanted() {
+        return last != null && last.isOpen();
+    }
+
+    private void continueLast(LastSnapshot request) {
+        if (trigger.isInProgress()) {
+            return;
+        }
+        // A peer continues an interrupted fetch only if the snapshot stays.
+        boolean isUseful = changes() > storedChanges && !trigger.isLarge() && !events.isSnapshotFetched();
+        if (isUseful && hasState.getAsBoolean() && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
+            capture(position.get());
+        }
+        if (!trigger.isInProgress()) {
+            request.end();
+        }
+    }
+
+    /** The state of a witness never changes. */
+    private long changes() {
+        return machine instanceof SurroundedState<?> state ? state.changes() : 0;
+    }
+
     void captureIfDue() {
-        if (hasState.getAsBoolean()) {
+        if (last != null) {
+            continueLast(last);
+        } else if (hasState.getAsBoolean()) {
             long now = host.nanoTime();
             boolean asked = !checkpoints.isEmpty();
             if (asked || trigger.isDue(now)) {
@@ -176,6 +216,7 @@ public final class StateCapture {
     private void capture(LogPosition applied) {
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
+        capturedChanges = changes();
         SnapshotHeader header;
         ReplicatedState.Snapshot state;
         try {
@@ -193,6 +234,7 @@ public final class StateCapture {
     /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
     void finished(Optional<SnapshotStore.Stored> durable) {
         if (durable.isPresent()) {
+            storedChanges = Math.max(storedChanges, capturedChanges);
             trigger.finished(durable.get().length(), host.nanoTime());
             trigger.linked(store.linkedBytes(durable.get()));
         } else {
@@ -215,6 +257,7 @@ public final class StateCapture {
             trigger.restored(snapshot.meta().index(), header.getLogBytes(), snapshot.length(), host.nanoTime());
             trigger.linked(store.linkedBytes(snapshot));
         }
+        storedChanges = changes();
         members = Optional.of(snapshot.meta().membership());
         trigger.follow(members());
     }

@@ -183,8 +183,9 @@ public final class StateCheck {
                 digest(outcome);
             } catch (Throwable t) {
                 outcome.setProblem(wanted == index ? ForeignText.line(t.toString()) : "it was interrupted");
-                if (wanted == index && t instanceof IOError) {
-                    events.fault(t);
+                Optional<IOException> error = machine.feature(DiskState.class).flatMap(DiskState::diskError);
+                if (wanted == index && error.isPresent()) {
+                    events.fault(new IOError(error.get()));
                 } else if (wanted == index) {
                     LOG.warn("{}: the check of the state at {} failed", context.name(), index, t);
                 }

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
 import io.consenso.DiskState;
@@ -12,6 +13,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
 import io.consenso.spi.Surroundings;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -31,6 +33,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<Disk> disk;
     private final Optional<ViewableState> views;
     private final Optional<EffectSource> source;
+    private long changes;
 
     private SurroundedState(S state) {
         this.state = state;
@@ -52,20 +55,27 @@ abstract class SurroundedState<S extends ReplicatedState> {
                 .findFirst();
     }
 
-    /** Calls the state. An error of its disk halts the replica. */
+    /** Calls the state. Throws {@link IOError} in place of any outcome if the state has seen an error of its disk. */
     final <T> T call(Surroundings.Call<T, RuntimeException> code) {
         try {
             return surroundings.call(code);
-        } catch (Exception e) {
-            if (disk.isPresent()) {
-                DiskErrors.escalate(e);
-            }
-            throw e;
+        } finally {
+            disk.ifPresent(Disk::requireIntact);
         }
     }
 
+    /** Returns how many calls may have changed the state. Apply lane. */
+    final long changes() {
+        return changes;
+    }
+
+    final <T> T change(Surroundings.Call<T, RuntimeException> code) {
+        changes++;
+        return call(code);
+    }
+
     final void run(Surroundings.Action<RuntimeException> code) {
-        call(() -> {
+        change(() -> {
             code.run();
             return true;
         });
@@ -77,13 +87,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** {@code start()} calls this method and {@link #restore} on the thread of the application. */
     public void versionRaised(int version) {
+        changes++;
         try {
             surroundings.runKeepingInterrupt(() -> state.versionRaised(version));
-        } catch (Exception e) {
-            if (disk.isPresent()) {
-                DiskErrors.escalate(e);
-            }
-            throw e;
+        } finally {
+            disk.ifPresent(Disk::requireIntact);
         }
     }
 
@@ -129,6 +137,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public void capture(Path target) throws IOException {
+            requireIntact();
             surroundings.run(() -> files.capture(target));
         }
 
@@ -143,8 +152,21 @@ abstract class SurroundedState<S extends ReplicatedState> {
         }
 
         @Override
+        public Optional<IOException> diskError() {
+            return surroundings.call(files::diskError);
+        }
+
+        void requireIntact() {
+            Optional<IOException> error = diskError();
+            if (error.isPresent()) {
+                throw new IOError(error.get());
+            }
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             surroundings.run(files::entryApplied);
+            requireIntact();
         }
 
         @Override
@@ -166,7 +188,12 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public Bytes apply(Command command) {
-            return call(() -> state.apply(command));
+            return change(() -> state.apply(command));
+        }
+
+        @Override
+        public Optional<Codec<?>> admissionCodec() {
+            return surroundings.call(state::admissionCodec);
         }
     }
 
@@ -183,7 +210,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
         @Override
         public Bytes apply(Command command, Bytes decision) {
-            return call(() -> state.apply(command, decision));
+            return change(() -> state.apply(command, decision));
         }
     }
 

@@ -7,6 +7,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.ListedFile.Kind;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Surroundings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -80,12 +81,18 @@ public final class CapturedDirectory implements ReplicatedState.Snapshot {
         }
     }
 
-    /** Stores the files, and makes them the newest snapshot. */
-    public void commit(SnapshotMeta meta, SnapshotHeader header) throws IOException {
+    /**
+     * Stores the files, and makes them the newest snapshot.
+     *
+     * @param beforeFile throws to end the work
+     */
+    public void commit(SnapshotMeta meta, SnapshotHeader header, Surroundings.Action<IOException> beforeFile)
+            throws IOException {
         Map<String, ListedFile> before = new HashMap<>();
         store.current().ifPresent(last -> last.list().stored().forEach(file -> before.put(file.name(), file)));
         List<ListedFile> listed = new ArrayList<>();
         for (Map.Entry<String, Kind> file : kinds.entrySet()) {
+            beforeFile.run();
             listed.add(store(file.getKey(), file.getValue(), before.get(file.getKey())));
         }
         list = FileList.checked(listed);

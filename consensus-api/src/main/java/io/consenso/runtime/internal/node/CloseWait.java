@@ -4,13 +4,19 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.spi.Host;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
-/** Limits how long one {@code close()} waits for listeners and callbacks, for all its replicas together. For one thread. */
+/**
+ * Limits how long one {@code close()} waits for listeners and callbacks, and for last snapshots, for all its replicas
+ * together. For one thread.
+ */
 public final class CloseWait {
     private static final Duration MAX = Duration.ofSeconds(5);
+    private static final Duration SNAPSHOTS_MAX = Duration.ofSeconds(2);
 
     private final Host host;
     private long leftNanos;
+    private long snapshotsLeftNanos = SNAPSHOTS_MAX.toNanos();
 
     public CloseWait(Host host) {
         this(host, MAX);
@@ -26,6 +32,24 @@ public final class CloseWait {
         long start = host.nanoTime();
         lane.close(Math.max(0, leftNanos));
         leftNanos -= host.nanoTime() - start;
+    }
+
+    public boolean hasTimeForSnapshot() {
+        return snapshotsLeftNanos > 0;
+    }
+
+    /** Waits for a snapshot as long as time is left. Returns whether it has ended. */
+    public boolean awaitSnapshot(CompletableFuture<?> ended) {
+        long start = host.nanoTime();
+        host.awaitUninterruptibly(ended, snapshotsLeftNanos);
+        snapshotsLeftNanos = ended.isDone() ? snapshotsLeftNanos - (host.nanoTime() - start) : 0;
+        return ended.isDone();
+    }
+
+    /** Waits for the call in which a snapshot was abandoned. Returns whether it has ended. */
+    public boolean awaitAbandoned(CompletableFuture<?> ended) {
+        host.awaitUninterruptibly(ended, MAX.toNanos());
+        return ended.isDone();
     }
 
     boolean isOver() {

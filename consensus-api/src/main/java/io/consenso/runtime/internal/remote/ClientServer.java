@@ -16,6 +16,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.runtime.internal.loop.Ordering;
 import io.consenso.runtime.internal.loop.ReplicaLoop;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.snapshot.SnapshotServer;
 import io.consenso.runtime.internal.wire.ClientFrame;
@@ -55,6 +56,7 @@ public final class ClientServer implements Transport.Receiver {
     private final SnapshotServer snapshots;
     private final MemoryBudget.Account memory;
     private final RemoteCalls calls;
+    private final CommandIntake intake;
     private final AnswerRoom room;
     private final RemoteFeed feed;
     private final AdminCalls admin;
@@ -70,7 +72,8 @@ public final class ClientServer implements Transport.Receiver {
             ReplicaLoop<?> loop,
             RemoteSessions sessions,
             SnapshotServer snapshots,
-            MemberCalls members) {
+            MemberCalls members,
+            Optional<Admission> admission) {
         this.context = context;
         this.replica = replica;
         this.loop = loop;
@@ -81,6 +84,7 @@ public final class ClientServer implements Transport.Receiver {
         ReplicaOptions options = context.options();
         memory = context.node().clientMemory().openGroup();
         calls = new RemoteCalls(context, sessions, memory);
+        intake = new CommandIntake(context, replica, loop, admission);
         room = new AnswerRoom(context);
         feed = new RemoteFeed(context, replica);
         requestBytesMax = Math.max(options.commandBytesMax(), 2L * options.batchBytesMax()) + HEADER_BYTES_MAX;
@@ -141,6 +145,7 @@ public final class ClientServer implements Transport.Receiver {
 
     /** Releases the memory of a closed replica. */
     public void close() {
+        intake.close();
         calls.close();
         memory.close();
     }
@@ -232,7 +237,7 @@ public final class ClientServer implements Transport.Receiver {
             return;
         }
         sessions.awaitOpening(from, request.getId(), open);
-        loop.order(CommandBlock.open(open), release.get());
+        intake.order(from, CommandBlock.open(open), release.get());
     }
 
     private void order(PeerId from, Bytes frame, Runnable release) throws MalformedFrameException {
@@ -240,7 +245,7 @@ public final class ClientServer implements Transport.Receiver {
         try {
             block = accept(from, CommandsFrame.parse(frame, requestBytesMax));
         } finally {
-            block.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
+            block.ifPresentOrElse(accepted -> intake.order(from, accepted, release), release);
         }
     }
 

@@ -31,11 +31,14 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.remote.ClientServer;
 import io.consenso.runtime.internal.remote.MemberCalls;
 import io.consenso.runtime.internal.remote.ServedReplica;
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Transport;
@@ -65,6 +68,9 @@ final class ReplicaAssembly {
     /** Empty if the state machine has no effects. */
     final Optional<Subscriptions> subscriptions;
 
+    /** Empty if all commands enter the log. */
+    final Optional<Admission> admission;
+
     private final ReplicaContext context;
     private final IntactSnapshots store;
     private final LoopLane lane;
@@ -77,6 +83,7 @@ final class ReplicaAssembly {
         this.context = context;
         ReplicaOptions options = context.options();
         new FrameLimit(context.transport().frameBytesMax()).require(options, replication, setup.engine());
+        admission = replication.newAdmission(context.name());
         Log stored = context.storage().log(context.group());
         StoredState state = new StoredState(
                 stored.hardState(),
@@ -170,7 +177,8 @@ final class ReplicaAssembly {
         calls = Optional.of(members);
         context.transport().subscribe(context.group(), loop.router());
         clients = context.options().servesClients()
-                ? Optional.of(new ClientServer(context, served, loop, requests.remote(), snapshots.server(), members))
+                ? Optional.of(new ClientServer(
+                        context, served, loop, requests.remote(), snapshots.server(), members, admission))
                 : Optional.empty();
         clients.ifPresent(server -> context.transport().subscribe(Transport.FROM_CLIENT + context.group(), server));
         lane.wake(Reason.DUTY, Place.HERE);
@@ -194,15 +202,58 @@ final class ReplicaAssembly {
         return closed.get();
     }
 
-    /** Stops the replica and ends its lanes. Returns false if that has happened before. */
-    boolean close(long handOverUntilNanos, CloseWait wait) {
+    /** Stops the replica, ends its lanes and runs {@code release}, unless that has begun before. */
+    void close(long handOverUntilNanos, CloseWait wait, Runnable release) {
         if (!closed.compareAndSet(false, true)) {
-            return false;
+            return;
         }
         long left = Math.max(0, handOverUntilNanos - context.host().nanoTime());
         context.host().await(loop.resign(), left);
         context.transport().unsubscribe(Transport.FROM_CLIENT + context.group());
+        // Before the snapshot, so that the peers learn of the stop at once, and the log is not compacted.
         loop.close();
+        if (!mayTakeLastSnapshot(wait) || endsLastSnapshot(wait)) {
+            endLanes(wait, release);
+            return;
+        }
+        // The snapshot may still write, so nobody else may have the group or the storage.
+        LOG.warn("{}: the last snapshot hangs; the storage stays open until it has ended", context.name());
+        Host host = context.node().host();
+        Host.Lane closing = host.lane(context.name() + "-close");
+        closing.defer(() -> {
+            try (closing) {
+                endLanes(new CloseWait(host), release);
+            }
+        });
+    }
+
+    /** A callback that closes the replica blocks the lane that would capture the state. */
+    private boolean mayTakeLastSnapshot(CloseWait wait) {
+        return context.options().snapshotOnClose()
+                && wait.hasTimeForSnapshot()
+                && !requests.isBatch()
+                && loop.fault().isEmpty()
+                && loop.spaceRefusal().isEmpty()
+                && loop.engine().repair().isEmpty()
+                && store.damage().isEmpty();
+    }
+
+    /** Takes a snapshot, so that the next build need not apply the log. Returns false if it neither ends nor stops. */
+    private boolean endsLastSnapshot(CloseWait wait) {
+        LastSnapshot last = new LastSnapshot();
+        apply.captureLast(last);
+        if (wait.awaitSnapshot(last.ended())) {
+            return true;
+        }
+        LOG.info("{}: stops without a new snapshot, which takes too long", context.name());
+        if (last.tryClaim()) {
+            return true;
+        }
+        snapshots.writer().abandon();
+        return wait.awaitAbandoned(last.ended());
+    }
+
+    private void endLanes(CloseWait wait, Runnable release) {
         apply.close();
         snapshots.close();
         calls.ifPresent(MemberCalls::close);
@@ -211,7 +262,7 @@ final class ReplicaAssembly {
         subscriptions.ifPresent(open -> open.close(ReplicaContext.closedFault(), wait));
         context.callbacks().close(wait);
         context.host().closed();
-        return true;
+        release.run();
     }
 
     /** Connects the snapshots with the other parts. */

@@ -86,6 +86,9 @@ public final class RunningReplica implements ServedReplica {
             loop.spaceRefusal().ifPresent(reason -> {
                 throw new ConsensusException.NoSpace(reason);
             });
+            if (parts.admission.isPresent()) {
+                parts.admission.get().require(command);
+            }
             requests.propose(command, future, deadline());
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);
@@ -266,9 +269,9 @@ public final class RunningReplica implements ServedReplica {
         return health.damage();
     }
 
-    /** Stops the replica and ends its lanes. Returns false if that has happened before. */
-    public boolean close(long handOverUntilNanos, CloseWait wait) {
-        return parts.close(handOverUntilNanos, wait);
+    /** Stops the replica, ends its lanes and runs {@code release}, unless that has begun before. */
+    public void close(long handOverUntilNanos, CloseWait wait, Runnable release) {
+        parts.close(handOverUntilNanos, wait, release);
     }
 
     public void resign() {

@@ -148,7 +148,8 @@ public final class LocalRequests {
         }
     }
 
-    private boolean isBatch() {
+    /** Returns whether the calling thread is in a batch, as the callbacks on the apply lane are. */
+    public boolean isBatch() {
         return BATCH.get() == this;
     }
 

@@ -138,10 +138,6 @@ public final class Reads {
             function = reader;
         }
 
-        public boolean hasFunction() {
-            return function != null;
-        }
-
         /** Returns the answer of a view. */
         public Bytes runOn(StateView view) {
             if (remoteCheck != null) {

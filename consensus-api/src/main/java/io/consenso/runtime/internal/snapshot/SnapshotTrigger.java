@@ -143,6 +143,11 @@ public final class SnapshotTrigger {
         return (isLogLong && isWorthWriting) || (hasNewEntries() && nowNanos - sinceNanos >= intervalNanos());
     }
 
+    /** Returns whether the newest snapshot is large, not counting its links. */
+    public boolean isLarge() {
+        return distanceMin() > 0;
+    }
+
     /** Returns how many bytes of log must be between two snapshots. */
     private long distanceMin() {
         return ifLarge(snapshotLength - linkedBytes);

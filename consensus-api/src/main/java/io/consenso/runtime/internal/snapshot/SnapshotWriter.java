@@ -6,10 +6,12 @@ import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.CapturedDirectory;
 import io.consenso.runtime.internal.node.Callbacks;
+import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.spi.Host;
 import io.consenso.spi.SnapshotStore;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class SnapshotWriter {
     private final IntactSnapshots store;
     private final Host.Lane lane;
     private final Callbacks callbacks;
+    private volatile boolean isAbandoned;
 
     SnapshotWriter(String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks) {
         this.name = name;
@@ -66,8 +69,11 @@ public final class SnapshotWriter {
                 SnapshotMeta newest = durable.orElseThrow().meta();
                 checkpoints.forEach(future -> callbacks.complete(() -> future.complete(newest)));
             } catch (Throwable t) {
-                LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
-                checkpoints.forEach(future -> callbacks.fail(future, t));
+                if (!isAbandoned) {
+                    LOG.warn("{}: writing the snapshot at {} failed; retrying later", name, meta.index(), t);
+                }
+                Throwable failure = isAbandoned ? ReplicaContext.closedFault() : t;
+                checkpoints.forEach(future -> callbacks.fail(future, failure));
             } finally {
                 release(state);
                 store.tidyLater(lane);
@@ -76,20 +82,44 @@ public final class SnapshotWriter {
         });
     }
 
+    /** Ends the snapshot in progress at its next buffer or file, and discards it. For a replica that closes. Any thread. */
+    public void abandon() {
+        isAbandoned = true;
+    }
+
+    private void requireWanted() throws IOException {
+        if (isAbandoned) {
+            throw new IOException("the snapshot is abandoned, because the replica closes");
+        }
+    }
+
+    private OutputStream whileWanted(OutputStream target) {
+        return new FilterOutputStream(target) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                requireWanted();
+                out.write(bytes, offset, length);
+            }
+        };
+    }
+
     private boolean writeNow(SnapshotMeta meta, SnapshotHeader header, ReplicatedState.Snapshot state)
             throws IOException {
+        requireWanted();
         if (state instanceof CapturedDirectory directory) {
             boolean isNeeded = isNewest(meta);
             if (isNeeded) {
-                directory.commit(meta, header);
+                directory.commit(meta, header, this::requireWanted);
             }
             return isNeeded;
         }
         try (SnapshotStore.Writing writing = store.create(meta)) {
-            OutputStream out = new BufferedOutputStream(writing.out(), BUFFER_BYTES);
+            OutputStream out = new BufferedOutputStream(whileWanted(writing.out()), BUFFER_BYTES);
             header.writeDelimitedTo(out);
             SnapshotCodec.writeState(header, state, out);
             out.flush();
+            // A PrintStream, for example, hides the exception of a write.
+            requireWanted();
             boolean isNewest = isNewest(meta);
             if (isNewest) {
                 writing.commit();

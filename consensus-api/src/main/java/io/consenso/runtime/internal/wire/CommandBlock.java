@@ -7,6 +7,7 @@ import io.consenso.internal.LengthPrefixed;
 import io.consenso.internal.Varints;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.spi.MalformedFrameException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +22,8 @@ import java.util.Optional;
  * @param commands the commands, each with its length as a varint. In log entries for semi-active and passive
  *     replication, a second value follows each command: the decision or the reply
  * @param rejections the positions of the commands for which the leader's state machine threw an exception, counted from
- *     0; the value after each describes the exception
+ *     0 and ascending; the value after each describes the exception. In active replication, those of the commands that the
+ *     leader could not decode, which are empty
  * @param open the request to open a session
  */
 public record CommandBlock(
@@ -32,6 +34,9 @@ public record CommandBlock(
         Bytes commands,
         List<Integer> rejections,
         Optional<OpenSession> open) {
+    /** The most that a position among the rejections takes in the header of an entry. */
+    private static final int REJECTION_BYTES = 4;
+
     public static CommandBlock open(OpenSession request) {
         return new CommandBlock(0, 0, 0, 0, Bytes.EMPTY, List.of(), Optional.of(request));
     }
@@ -51,13 +56,40 @@ public record CommandBlock(
                 session, floor, newFirst, attempt, newCommands, List.copyOf(newRejections), Optional.empty());
     }
 
+    /** Returns this block of active replication with empty, rejected commands at these ascending positions. */
+    public CommandBlock refusing(List<Integer> positions) throws MalformedFrameException {
+        CommandBlock marked = with(first, commands, positions);
+        Writer writer = new Writer(commands.length());
+        long sequence = first;
+        for (LengthPrefixed reader = reader(); reader.hasNext(); sequence++) {
+            Bytes command = reader.next();
+            writer.add(marked.isRejected(sequence) ? Bytes.EMPTY : command);
+        }
+        return with(first, writer.finish(), marked.rejections);
+    }
+
+    /** Returns the end of this block, which has these commands from this sequence number on, with another floor. */
+    public CommandBlock rest(long newFloor, long newFirst, Bytes newCommands) {
+        int skipped = (int) (newFirst - first);
+        List<Integer> left = rejections.stream()
+                .filter(position -> position >= skipped)
+                .map(position -> position - skipped)
+                .toList();
+        return new CommandBlock(session, newFloor, newFirst, attempt, newCommands, left, Optional.empty());
+    }
+
     public boolean isRejected(long sequence) {
-        return !rejections.isEmpty() && rejections.contains((int) (sequence - first));
+        return !rejections.isEmpty() && Collections.binarySearch(rejections, (int) (sequence - first)) >= 0;
     }
 
     /** Returns the approximate size in bytes, for memory limits. */
     public int size() {
-        return commands.length() + 32;
+        return contentBytes() + 32;
+    }
+
+    /** Returns how many bytes the commands and the rejections take in an entry, at most. */
+    public int contentBytes() {
+        return commands.length() + REJECTION_BYTES * rejections.size();
     }
 
     /**

@@ -1,0 +1,84 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.remote;
+
+import io.consenso.PeerId;
+import io.consenso.runtime.internal.loop.ReplicaLoop;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Admission;
+import io.consenso.runtime.internal.wire.CommandBlock;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.Host;
+import io.consenso.spi.MalformedFrameException;
+import java.util.Optional;
+
+/**
+ * Passes the blocks of remote clients to the loop, in order. If the state machine has an {@link Admission}, they pass it
+ * on a lane of their own, because a codec may be slow. The memory of the clients limits how many wait. Thread-safe.
+ */
+final class CommandIntake {
+    private final ReplicaContext context;
+    private final ServedReplica replica;
+    private final ReplicaLoop<?> loop;
+    private final Optional<Checking> checking;
+
+    /** Written under the lock, so that the lane drops no task. */
+    private volatile boolean isClosed;
+
+    private record Checking(Admission admission, Host.Lane lane) {}
+
+    CommandIntake(ReplicaContext context, ServedReplica replica, ReplicaLoop<?> loop, Optional<Admission> admission) {
+        this.context = context;
+        this.replica = replica;
+        this.loop = loop;
+        checking = admission.map(check -> new Checking(check, context.host().lane(context.name() + "-decode")));
+    }
+
+    /** Takes a valid block. Runs {@code release} when it does not wait any more. */
+    void order(PeerId client, CommandBlock block, Runnable release) {
+        if (checking.isEmpty()) {
+            loop.order(block, release);
+        } else if (!trySubmit(checking.get(), client, block, release)) {
+            release.run();
+        }
+    }
+
+    private synchronized boolean trySubmit(Checking check, PeerId client, CommandBlock block, Runnable release) {
+        if (!isClosed) {
+            check.lane().execute(() -> orderChecked(check.admission(), client, block, release));
+        }
+        return !isClosed;
+    }
+
+    private void orderChecked(Admission admission, PeerId client, CommandBlock block, Runnable release) {
+        Optional<CommandBlock> checked = Optional.empty();
+        try {
+            checked = isClosed ? Optional.empty() : Optional.of(check(admission, block));
+        } catch (MalformedFrameException e) {
+            loop.router().droppedInvalid(client, e);
+        } finally {
+            checked.ifPresentOrElse(accepted -> loop.order(accepted, release), release);
+        }
+    }
+
+    private CommandBlock check(Admission admission, CommandBlock block) throws MalformedFrameException {
+        if (!Format.REFUSED_COMMANDS.isWritten(context.options(), replica.version())) {
+            return block;
+        }
+        CommandBlock filtered = admission.filter(block);
+        // A client leaves five bytes for the length of each command, which is enough for its mark.
+        if (filtered.rejections().size() > 1
+                && filtered.contentBytes() > context.options().batchBytesMax()) {
+            throw new MalformedFrameException("the commands of a client are too many for one entry");
+        }
+        return filtered;
+    }
+
+    /** Drops the waiting blocks, and waits for the one that is being decoded. */
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        checking.ifPresent(check -> check.lane().close());
+    }
+}
