@@ -53,6 +53,8 @@ public interface Codec<T> {
             return conversion.apply(value);
         } catch (Exception e) {
             throw new CodecException(e);
+        } catch (StackOverflowError e) {
+            throw Schema.tooDeep(e);
         }
     }
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso;
 
-/** A {@link Codec} cannot convert a value. Its cause is no error of a disk, even if it is an {@code IOException}. */
+/** A {@link Codec} cannot convert a value. */
 public final class CodecException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -43,12 +43,12 @@ public final class CommandContext<C, E> {
 
     /** Appends an event to the change feed; see {@link Effects#emit}. */
     public void emit(E event) {
-        effects.emit(schema.events().encode(event));
+        effects.emit(Schema.encode(schema.events(), event));
     }
 
     /** Sets a timer for a later command; see {@link Effects#schedule}. */
     public void schedule(String name, long atMillis, C later) {
-        effects.schedule(name, atMillis, schema.commands().encode(later));
+        effects.schedule(name, atMillis, Schema.encode(schema.commands(), later));
     }
 
     /** Removes a timer, and returns whether it was set. */

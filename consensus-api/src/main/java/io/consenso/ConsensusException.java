@@ -149,7 +149,8 @@ public abstract sealed class ConsensusException extends RuntimeException {
     /**
      * The state machine threw an exception for this command; the message describes the exception. The command is in the
      * log and counts as applied: it is not applied again, and the outcome is the same on every replica. The state has
-     * changed only if the state machine changed it before it threw. A retry is a new command.
+     * changed only if the state machine changed it before it threw. A retry is a new command. A command
+     * that {@linkplain StateMachine#admissionCodec cannot be decoded} is also rejected, and changes nothing.
      */
     public static final class Rejected extends ConsensusException {
         private static final long serialVersionUID = 1L;

@@ -151,6 +151,10 @@ public final class ReplicaOptions {
         return set.compressSnapshots;
     }
 
+    public boolean snapshotOnClose() {
+        return set.snapshotOnClose;
+    }
+
     public Duration sleepAfter() {
         return set.sleepAfter;
     }
@@ -246,6 +250,7 @@ public final class ReplicaOptions {
         private int version = 1;
         private int libraryVersion = Format.NEWEST;
         private boolean compressSnapshots;
+        private boolean snapshotOnClose = true;
         private Duration sleepAfter = Duration.ofSeconds(15);
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
@@ -409,6 +414,15 @@ public final class ReplicaOptions {
          */
         public Builder compressSnapshots(boolean compresses) {
             compressSnapshots = compresses;
+            return this;
+        }
+
+        /**
+         * Sets whether {@link Replica#close} takes a snapshot if that is quick, so that the next start applies no command
+         * again. Turn it off in a test that must apply the log. Default: true.
+         */
+        public Builder snapshotOnClose(boolean takes) {
+            snapshotOnClose = takes;
             return this;
         }
 
