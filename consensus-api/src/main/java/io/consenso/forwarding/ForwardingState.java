@@ -3,6 +3,7 @@
 package io.consenso.forwarding;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -74,6 +75,15 @@ public abstract class ForwardingState implements StateMachine {
     @Override
     public Bytes apply(Command command) {
         return machine.apply(command);
+    }
+
+    /**
+     * Returns the codec of the wrapped state machine, unless a subclass overrides {@link #apply}, where it may unwrap the
+     * payload. If it passes all payloads on as they are, override this method, too.
+     */
+    @Override
+    public Optional<Codec<?>> admissionCodec() {
+        return overrides("apply", Command.class) ? Optional.empty() : machine.admissionCodec();
     }
 
     /** Calls {@link #query(Bytes, UnaryOperator)}. Override that method, because the queries of views do not come here. */

@@ -13,6 +13,7 @@ import io.consenso.engine.InvariantViolation;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.digest.RunningDigest;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
 import io.consenso.runtime.internal.request.Proposals;
@@ -306,7 +307,7 @@ final class Applier {
                 continue;
             }
             Reply reply = block.isRejected(sequence)
-                    ? Reply.rejection(companion)
+                    ? Reply.rejection(isPaired ? companion : Admission.REFUSAL)
                     : calls.apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
             session.applied(sequence, reply);
             changedAt = index;

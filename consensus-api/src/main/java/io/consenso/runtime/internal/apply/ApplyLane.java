@@ -20,6 +20,7 @@ import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.request.ReplyMemory;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
+import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
@@ -125,7 +126,8 @@ public final class ApplyLane {
     }
 
     private boolean mayCapture() {
-        return !isEnding() && position.index() > 0 && !features.check().holdsSnapshot();
+        boolean isOver = stopped || (closing && !capture.isLastWanted());
+        return !isOver && position.index() > 0 && !features.check().holdsSnapshot();
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
@@ -249,6 +251,12 @@ public final class ApplyLane {
     /** Restores a snapshot on the calling thread. Called before the lane has any tasks. */
     public void restoreNow(SnapshotStore.Stored snapshot) throws IOException {
         installation.restoreNow(snapshot);
+    }
+
+    /** Finishes the entry that is being applied, starts no other one, and captures the state. Call {@link #close} next. */
+    public void captureLast(LastSnapshot request) {
+        closing = true;
+        lane.defer(() -> capture.captureLast(request));
     }
 
     /** Ends the lane. Finishes the entry that is being applied, but starts no other one. */

@@ -358,7 +358,7 @@ public final class Ordering {
             if (!reader.hasNext()) {
                 return 0;
             }
-            awaited = CommandBlock.of(block.session(), floor, first, block.attempt(), reader.rest());
+            awaited = block.rest(floor, first, reader.rest());
         }
         blocks.add(awaited);
         return awaited.size();
