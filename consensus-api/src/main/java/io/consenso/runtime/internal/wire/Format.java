@@ -24,7 +24,10 @@ public enum Format {
     DIGESTS(3, options -> true),
 
     /** A member says in its frames whether it can take part, and executes the calls that another one forwards. */
-    MEMBER_CALLS(3, options -> true);
+    MEMBER_CALLS(3, options -> true),
+
+    /** A block of active replication marks the commands of a remote client that the leader could not decode. */
+    REFUSED_COMMANDS(4, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;
