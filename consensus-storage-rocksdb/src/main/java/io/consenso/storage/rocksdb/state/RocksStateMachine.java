@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
@@ -47,7 +49,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     private static final byte[] VERSION = {'v'};
 
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
-    private @Nullable StateDatabase database;
+    private volatile @Nullable StateDatabase database;
     private @Nullable IndexedBatch batch;
     private @Nullable CommandTables current;
 
@@ -149,6 +151,11 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     @Override
+    public Optional<Codec<?>> admissionCodec() {
+        return Optional.of(schema().commands());
+    }
+
+    @Override
     protected final R apply(C command, CommandContext<C, E> context) {
         return apply(command, Objects.requireNonNull(current), context);
     }
@@ -214,6 +221,12 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         current = null;
         batch().rollBack();
         database().requireIntact();
+    }
+
+    @Override
+    public final Optional<IOException> diskError() {
+        StateDatabase open = database;
+        return open == null ? Optional.empty() : open.failure();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -265,6 +266,10 @@ final class StateDatabase {
         } finally {
             lifecycle.readLock().unlock();
         }
+    }
+
+    Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     /** Throws if any call has failed, because the application may have caught that error. */

@@ -27,8 +27,8 @@ public final class Table<K, V> {
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
         this.name = name;
-        this.keys = Objects.requireNonNull(keys);
-        this.values = Objects.requireNonNull(values);
+        this.keys = new DepthSafeCodec<>(Objects.requireNonNull(keys));
+        this.values = new DepthSafeCodec<>(Objects.requireNonNull(values));
         putMark = Bytes.ofUtf8("+" + name);
         deleteMark = Bytes.ofUtf8("-" + name);
     }
