@@ -213,6 +213,11 @@ final class MachineResources {
         }
 
         @Override
+        public Optional<IOException> diskError() {
+            return files.diskError();
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             requireOpen();
             files.entryApplied();

@@ -3,6 +3,7 @@
 package io.consenso.testkit.simulation;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
 import io.consenso.PrimaryStateMachine;
@@ -111,6 +112,11 @@ abstract class TimedMachine {
         public Bytes apply(Command command) {
             work(Work.APPLY);
             return machine.apply(command);
+        }
+
+        @Override
+        public Optional<Codec<?>> admissionCodec() {
+            return machine.admissionCodec();
         }
     }
 

@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial.internal.check;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
@@ -126,10 +127,13 @@ public final class CheckedMachine<S extends ReplicatedState> {
         try {
             reply = disk.applying(command, application);
         } catch (Exception e) {
-            if (!disk.haltsFor(e)) {
+            if (!disk.haltsFor(e, machine)) {
                 note(command, tag, operation, History.rejection(Rejected.by(e)), true);
             }
             throw e;
+        }
+        if (disk.halts(machine)) {
+            return reply;
         }
         note(command, tag, operation, reply, false);
         if (corruptsReply == null || tag < 0) {
@@ -189,12 +193,14 @@ public final class CheckedMachine<S extends ReplicatedState> {
             try {
                 call.run();
             } catch (Exception e) {
-                if (!disk.haltsFor(e)) {
+                if (!disk.haltsFor(e, machine)) {
                     effects.endStep(Optional.empty(), true);
                 }
                 throw e;
             }
-            effects.endStep(Optional.empty(), false);
+            if (!disk.halts(machine)) {
+                effects.endStep(Optional.empty(), false);
+            }
         }
 
         public <T> Optional<T> feature(Class<T> type) {
@@ -280,6 +286,11 @@ public final class CheckedMachine<S extends ReplicatedState> {
         }
 
         @Override
+        public Optional<IOException> diskError() {
+            return files.diskError();
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             disk.entryApplied(files);
         }
@@ -341,6 +352,11 @@ public final class CheckedMachine<S extends ReplicatedState> {
             return checks.size()
                     .padded(noted(
                             command, Tagged.operation(command.payload()), () -> inner.apply(Tagged.untagged(command))));
+        }
+
+        @Override
+        public Optional<Codec<?>> admissionCodec() {
+            return inner.admissionCodec().map(Tagged::codec);
         }
     }
 

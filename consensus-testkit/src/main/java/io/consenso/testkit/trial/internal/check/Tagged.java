@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial.internal.check;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +27,13 @@ public final class Tagged {
 
     public static Bytes content(Bytes taggedCommand) {
         return taggedCommand.slice(Long.BYTES);
+    }
+
+    /** Returns the codec for the tagged form of these commands. */
+    static <T> Codec<T> codec(Codec<T> commands) {
+        return Codec.of(
+                value -> command(0, commands.encode(value)).toArray(),
+                bytes -> commands.decode(content(Bytes.wrap(bytes))));
     }
 
     static Command untagged(Command command) {

@@ -8,6 +8,7 @@ import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.simulation.TemporaryFiles;
@@ -39,7 +40,7 @@ public final class StateDisks {
     private static final int CAUSES_MAX = 20;
 
     private static final String ON_FAILURE = "A replica whose disk fails must halt, or it skips the command and differs"
-            + " from the others. Implement DiskState and let the IOException be thrown, or throw an IOError.";
+            + " from the others. Throw an IOError, or return the IOException from DiskState.diskError.";
 
     private static final String ON_RESTART =
             "A replica applies its log again after each start, so the state machine must"
@@ -208,18 +209,25 @@ public final class StateDisks {
         }
 
         /** Returns whether the replica must halt for this exception of a command, so that it is no reply. */
-        public boolean haltsFor(Exception thrown) {
-            if (!isOfDisk(thrown) || !(hasFailed || machines.isDiskState())) {
-                return false;
-            }
-            if (!machines.isDiskState()) {
+        public boolean haltsFor(Exception thrown, ReplicatedState machine) {
+            if (halts(machine)) {
+                return true;
+            } else if (hasFailed && isOfDisk(thrown)) {
                 throw new AssertionError(
                         "the disk of " + node.peer() + " failed in entry " + failedIn + ", and the state machine threw "
                                 + thrown.getClass().getSimpleName() + ", which counts as the reply. " + ON_FAILURE,
                         thrown);
             }
-            mustHalt = true;
-            return true;
+            return false;
+        }
+
+        /** Returns whether the state machine reports an error of its disk, for which the replica must halt. */
+        public boolean halts(ReplicatedState machine) {
+            mustHalt |= hasFailed
+                    && machine.feature(DiskState.class)
+                            .flatMap(DiskState::diskError)
+                            .isPresent();
+            return mustHalt;
         }
 
         private void requireNoError() {
