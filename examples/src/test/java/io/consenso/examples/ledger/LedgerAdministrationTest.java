@@ -76,6 +76,7 @@ class LedgerAdministrationTest {
                 .options(ReplicaOptions.builder()
                         .servesClients(true)
                         .trailingEntries(0)
+                        .snapshotOnClose(false)
                         .build())
                 .start();
     }

@@ -150,6 +150,7 @@ class ApplicationCallsTest {
                     .options(ReplicaOptions.builder()
                             .version(2)
                             .servesClients(true)
+                            .snapshotOnClose(false)
                             .build())
                     .listener(application)
                     .start());

@@ -3,6 +3,7 @@
 package io.consenso.lab.guest;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
 import io.consenso.EffectSource;
@@ -16,6 +17,7 @@ import io.consenso.StateMachine;
 import io.consenso.runtime.ReplicaListener;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -166,6 +168,18 @@ final class RudeApplication implements ReplicaListener {
     }
 
     private final class Active extends State implements StateMachine {
+        @Override
+        public Optional<Codec<?>> admissionCodec() {
+            // An exception here only fails the start, and one of the codec only refuses a command.
+            calls.addAll(List.of("admissionCodec", "decode"));
+            call("admissionCodec");
+            return Optional.of(Codec.of(Bytes::toArray, bytes -> {
+                // The thread of the caller keeps an interrupt, which may be its own.
+                callback("decode");
+                return Bytes.wrap(bytes);
+            }));
+        }
+
         @Override
         public Bytes apply(Command command) {
             return RudeApplication.this.apply("apply", command.payload());

@@ -93,6 +93,13 @@ final class RuntimeLimitMutants {
                         "",
                         "ReplicaTransferTest#aLeaderThatIsClosedHandsOverFirst"),
                 mutant(
+                        "group-released-while-its-snapshot-hangs",
+                        "No other replica gets a group whose last snapshot may still be written.",
+                        "ReplicaAssembly",
+                        "Host host = context.node().host();",
+                        "release.run(); Host host = context.node().host();",
+                        "PlannedStopTest#oneThatHangsKeepsTheGroupButNotTheCaller"),
+                mutant(
                         "halted-without-a-successor",
                         "A leader hands over before it halts because of a failed write.",
                         "LoopEnd",
@@ -196,7 +203,7 @@ final class RuntimeLimitMutants {
                         "thread-state-reaches-the-next-command",
                         "A call of the state machine sees nothing that an earlier one has left on the thread.",
                         "SurroundedState",
-                        "return call(() -> state.apply(command));",
+                        "return change(() -> state.apply(command));",
                         "return state.apply(command);",
                         "ReplicaSurroundingsTest#aCommandLeavesNothingBehindForTheNextOneOfItsEntry"),
                 mutant(

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one trial of a typed sum in a file. Its codecs fail for some commands and replies. */
@@ -28,7 +29,7 @@ final class TypedProbe extends SeedProbe {
 
     @Override
     <M> void run(TestedEngine<M> engine, long seed) {
-        Trial.of(engine.factory(), Sum::new)
+        Trial.of(engine.factory(), () -> new Sum(seed % 2 == 0))
                 .replicas(3)
                 .clients(8)
                 .faultyFor(Duration.ofSeconds(5))
@@ -47,10 +48,26 @@ final class TypedProbe extends SeedProbe {
             long command = Bytes.wrap(bytes).toLong();
             if (command == MALFORMED) {
                 throw new IOException("malformed input in call " + calls);
-            } else if (command == TOO_DEEP) {
-                throw new StackOverflowError();
             }
             return command == NULL ? null : command;
+        }
+    }
+
+    /** Overflows the stack outside {@link Codec#of}, which would turn that into an exception. */
+    private static final class Commands implements Codec<Long> {
+        private final Codec<Long> codec = Codec.of(TypedProbe::encode, new Decoder());
+
+        @Override
+        public Bytes encode(Long value) {
+            return codec.encode(value);
+        }
+
+        @Override
+        public Long decode(Bytes bytes) {
+            if (bytes.toLong() == TOO_DEEP) {
+                throw new StackOverflowError();
+            }
+            return codec.decode(bytes);
         }
     }
 
@@ -64,10 +81,19 @@ final class TypedProbe extends SeedProbe {
     private static final class Sum extends TypedStateMachine<Long, Bytes, Long, Bytes> implements DiskStateMachine {
         private static final String FILE = "sum";
 
+        private final boolean logsAll;
         private Path file;
+        private Optional<IOException> error = Optional.empty();
 
-        Sum() {
-            super(Schema.of(Codec.of(TypedProbe::encode, new Decoder()), Codec.of(TypedProbe::encode, new Decoder())));
+        /** @param logsAll whether commands that cannot be decoded reach {@code apply}, as those of an old log do */
+        Sum(boolean logsAll) {
+            super(Schema.of(new Commands(), Codec.of(TypedProbe::encode, new Decoder())));
+            this.logsAll = logsAll;
+        }
+
+        @Override
+        public Optional<Codec<?>> admissionCodec() {
+            return logsAll ? Optional.empty() : super.admissionCodec();
         }
 
         @Override
@@ -88,8 +114,14 @@ final class TypedProbe extends SeedProbe {
                 Files.write(file, Bytes.ofLong(sum).toArray());
                 return sum;
             } catch (IOException e) {
+                error = Optional.of(e);
                 throw new UncheckedIOException(e);
             }
+        }
+
+        @Override
+        public Optional<IOException> diskError() {
+            return error;
         }
 
         @Override

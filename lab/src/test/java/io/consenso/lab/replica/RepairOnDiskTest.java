@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.tests.runtime.fixture.EngineTest;
@@ -101,6 +102,7 @@ class RepairOnDiskTest extends EngineTest {
         return node.replica("journal")
                 .engine(engine())
                 .stateMachine(new HookedMachine(new HookedMachine.Hooks()))
+                .options(ReplicaOptions.builder().snapshotOnClose(false).build())
                 .start();
     }
 }

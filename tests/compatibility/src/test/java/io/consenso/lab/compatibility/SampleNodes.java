@@ -115,6 +115,7 @@ final class SampleNodes implements AutoCloseable {
                 .options(ReplicaOptions.builder()
                         .requestTimeout(Waiting.LIMIT)
                         .version(VERSION)
+                        .snapshotOnClose(false)
                         .compressSnapshots(expected.find("compressed").isPresent())
                         .build());
         replicas.put(List.of(id, group), start(id, builder));

@@ -177,6 +177,23 @@ class DirectorySnapshotTest extends DirectoryTest {
         assertThat(parts(follower)).containsExactly("CHECK", "files");
     }
 
+    @Test
+    void aStateThatDoesNotReportTheErrorOfItsDiskIsOutvoted() {
+        PeerId leader = start(3);
+        PeerId follower = others(leader).get(0);
+        append(leader, 1, 10);
+        cluster.awaitConverged(SOON);
+        hooks(follower).reportsErrors = false;
+        hooks(follower).step = (call, path) -> {
+            throw new IOException("Input/output error");
+        };
+
+        append(leader, 1, 10);
+
+        runUntil(() -> cluster.halted().containsKey(follower));
+        assertThat(cluster.halted()).containsOnlyKeys(follower);
+    }
+
     /** Lets a member write streams slowly. Returns for each one whether its live directory was there until the end. */
     private List<Boolean> writeStreamsSlowly(PeerId peer) {
         List<Boolean> hadFiles = new ArrayList<>();

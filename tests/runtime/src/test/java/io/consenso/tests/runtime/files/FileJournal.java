@@ -28,12 +28,14 @@ final class FileJournal implements DiskStateMachine {
 
     private final Hooks hooks;
     private @Nullable Path live;
+    private Optional<IOException> error = Optional.empty();
 
     /** What a test sets and counts for all state machines of a member. */
     static final class Hooks {
         int directoriesFrom = 1;
         boolean linksTail;
         boolean isDiskState = true;
+        boolean reportsErrors = true;
         final List<String> calls = new ArrayList<>();
         Step step = (call, directory) -> {};
     }
@@ -123,8 +125,14 @@ final class FileJournal implements DiskStateMachine {
             append(command.payload().toUtf8());
             return Bytes.ofLong(texts().size());
         } catch (IOException e) {
+            error = Optional.of(e);
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public Optional<IOException> diskError() {
+        return hooks.reportsErrors ? error : Optional.empty();
     }
 
     private void append(String text) throws IOException {

@@ -165,6 +165,22 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     }
 
     @Test
+    void aPlannedStopKeepsRowsTimersAndEventsInASnapshot() {
+        PeerId only = start(1, 1);
+        write(only, "a", "@later", "b");
+        long applied = cluster.status(only).appliedIndex();
+
+        node(only).run(cluster.replica(only).orElseThrow()::close);
+        node(only).kill();
+        cluster.restart(only);
+        run(TIMER_MILLIS + 5_000);
+
+        assertThat(cluster.status(only).snapshotIndex()).isGreaterThanOrEqualTo(applied);
+        assertLines(only, "a b later");
+        assertThat(feed(only)).isEqualTo("a b later");
+    }
+
+    @Test
     void aRestoredGroupPassesRowsTimersAndEventsToANewMember() {
         write(start(1, 1), "a", "@t", "b");
         SimulatedNode remote = node(PeerId.of("remote"));

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,13 @@ class TrialOnDiskTest {
     void aDiskStateThatRepliesWithItsDiskErrorFails() {
         assertThat(firstFailure(Trial.of(Raft.engine(), () -> new OnDisk(Mistake.GOES_ON))))
                 .contains("replicas differ", "and the state machine still replied");
+    }
+
+    @Tag("long")
+    @Test
+    void aDiskStateThatOnlyThrowsAnExceptionForItsDiskErrorFails() {
+        assertThat(firstFailure(Trial.of(Raft.engine(), () -> new OnDisk(Mistake.ONLY_THROWS))))
+                .contains("threw UncheckedIOException, which counts as the reply", "DiskState.diskError");
     }
 
     @Test
@@ -119,6 +127,7 @@ class TrialOnDiskTest {
         NONE,
         KEEPS_DATA,
         GOES_ON,
+        ONLY_THROWS,
         SKIPS
     }
 
@@ -226,6 +235,7 @@ class TrialOnDiskTest {
 
     private final class OnDisk extends Counter implements DiskStateMachine {
         private Path live;
+        private Optional<IOException> error = Optional.empty();
 
         OnDisk(Mistake mistake) {
             super(mistake);
@@ -246,8 +256,15 @@ class TrialOnDiskTest {
         long failed(IOException e) {
             if (mistake == Mistake.GOES_ON) {
                 return -1;
+            } else if (mistake != Mistake.ONLY_THROWS) {
+                error = Optional.of(e);
             }
             throw new UncheckedIOException(e);
+        }
+
+        @Override
+        public Optional<IOException> diskError() {
+            return error;
         }
 
         @Override
