@@ -51,6 +51,8 @@ public interface Codec<T> {
             return conversion.apply(value);
         } catch (Exception e) {
             throw new CodecException(e);
+        } catch (StackOverflowError e) {
+            throw Schema.tooDeep(e);
         }
     }
 

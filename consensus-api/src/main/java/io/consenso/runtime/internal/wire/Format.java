@@ -27,7 +27,10 @@ public enum Format {
     MEMBER_CALLS(3, options -> true),
 
     /** Entries end with the outcomes of earlier ones. The digest covers what a call leaves behind, in any order. */
-    SEALS(4, options -> true);
+    SEALS(4, options -> true),
+
+    /** A block of active replication marks the commands of a remote client that the leader could not decode. */
+    REFUSED_COMMANDS(4, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;

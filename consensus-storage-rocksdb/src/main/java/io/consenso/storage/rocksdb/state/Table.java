@@ -25,8 +25,8 @@ public final class Table<K, V> {
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
         this.name = name;
-        this.keys = Objects.requireNonNull(keys);
-        this.values = Objects.requireNonNull(values);
+        this.keys = new DepthSafeCodec<>(Objects.requireNonNull(keys));
+        this.values = new DepthSafeCodec<>(Objects.requireNonNull(values));
     }
 
     /**
