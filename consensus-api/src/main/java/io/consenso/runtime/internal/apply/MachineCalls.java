@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
@@ -23,6 +24,7 @@ final class MachineCalls {
     private final ReplicationStyle replication;
     private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
+    private final boolean hasAdmission;
     private boolean hasRejected;
 
     MachineCalls(
@@ -34,6 +36,7 @@ final class MachineCalls {
         this.replication = replication;
         this.outcomes = outcomes;
         this.effects = effects;
+        hasAdmission = replication.newAdmission(context.name()).isPresent();
     }
 
     /** Applies the commands of the timers that are due. Returns their number. */
@@ -63,6 +66,10 @@ final class MachineCalls {
     Reply apply(Command command, Bytes companion) {
         Reply reply = call(command, companion);
         outcomes.calls().end(command.payload(), reply);
+        // Timers have no session, and are not checked before they enter the log.
+        if (reply.isRejection() && hasAdmission && command.session() != 0 && reply.bytes().equals(Admission.REFUSAL)) {
+            outcomes.undecodable(command);
+        }
         return reply;
     }
 
@@ -93,11 +100,12 @@ final class MachineCalls {
         try {
             call.run();
             endEffects(true);
+            outcomes.calls().end(method);
         } catch (Exception e) {
             endEffects(false);
             LOG.warn("{}: the state machine's {}() threw at entry {}", context.name(), method, index, e);
+            outcomes.calls().fail(method, e);
         }
-        outcomes.calls().end(method);
     }
 
     private void beginEffects() {

@@ -29,4 +29,7 @@ public interface CallDigest {
 
     /** Ends a call without a reply. */
     void end(String method);
+
+    /** Ends a call without a reply that has thrown. */
+    void fail(String method, Exception thrown);
 }

@@ -67,4 +67,7 @@ final class CallsInOrder implements CallDigest {
 
     @Override
     public void end(String method) {}
+
+    @Override
+    public void fail(String method, Exception thrown) {}
 }

@@ -79,7 +79,7 @@ final class DifferenceText {
     }
 
     /** Shows text as text, eight other bytes as a number, and the rest in hexadecimal. */
-    private static String show(Bytes bytes) {
+    static String show(Bytes bytes) {
         Bytes first = bytes.slice(0, Math.min(bytes.length(), TEXT_BYTES_MAX));
         String text = first.toUtf8();
         // The cut may have split the last character.

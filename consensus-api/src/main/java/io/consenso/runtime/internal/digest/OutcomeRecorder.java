@@ -113,6 +113,11 @@ final class OutcomeRecorder implements CallDigest {
         }
     }
 
+    @Override
+    public void fail(String method, Exception thrown) {
+        end(Bytes.ofUtf8(method + "()"), Reply.rejection(thrown));
+    }
+
     private void keep(Bytes subject, @Nullable Reply reply, short replyHash, long bytes) {
         List<Effect> left = effects == null && changeSum == 0 ? List.of() : takeEffects();
         long size = bytes + CALL_OVERHEAD_BYTES;

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
+import io.consenso.Command;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.consenso.Bytes;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -14,6 +17,9 @@ import java.util.OptionalLong;
  * lane only, except the methods that return its parts.
  */
 public final class Outcomes {
+    private static final Logger LOG = LoggerFactory.getLogger(Outcomes.class);
+
+    private final ReplicaContext context;
     private final RunningDigest digest = new RunningDigest();
     private final OutcomeRecorder recorder = new OutcomeRecorder(digest);
     private final Trust trust;
@@ -22,9 +28,11 @@ public final class Outcomes {
     private CallDigest calls = new CallsInOrder(digest);
     private boolean hasSeals;
     private boolean hasBegun;
+    private boolean hasWarned;
 
     /** @param mismatchChanged called when a seal begins or ends a mismatch */
     public Outcomes(ReplicaContext context, Replay replay, Runnable mismatchChanged) {
+        this.context = context;
         this.replay = replay;
         trust = new Trust(!context.options().haltOnDivergence().orElse(true));
         seals = new Seals(context, trust, replay, mismatchChanged);
@@ -59,6 +67,21 @@ public final class Outcomes {
         recorder.beginEntry(seals.roomBytes());
         trust.setStalled(false);
         return trust.mayServe();
+    }
+
+    /** Reports a command that this build cannot decode, although it lets no such command enter the log. */
+    public void undecodable(Command command) {
+        if (!replay.covers(command.index(), command.timeMillis())) {
+            return;
+        }
+        String text = "the command " + DifferenceText.show(command.payload()) + " in entry " + command.index()
+                + " has entered the log, but " + context.self() + " cannot decode it";
+        if (hasSeals) {
+            seals.suspect(new Mismatch(command.index(), true, true, text));
+        } else if (!hasWarned) {
+            hasWarned = true;
+            LOG.error("{}: {}. If the former build could, stop now and go back to it", context.name(), text);
+        }
     }
 
     /** Records that the entry which has begun is not applied now. */

@@ -15,6 +15,6 @@ import java.util.function.LongPredicate;
 public record Replay(long lastIndex, long startMillis, LongPredicate hasCaughtUp) {
     /** Returns whether the entry with this index and time is old. */
     public boolean covers(long index, long timeMillis) {
-        return !hasCaughtUp.test(index - 1) && (index <= lastIndex || timeMillis < startMillis);
+        return !hasCaughtUp.test(index - 1) && (index <= lastIndex || timeMillis <= startMillis);
     }
 }

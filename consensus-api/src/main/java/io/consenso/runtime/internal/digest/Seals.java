@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
+import org.jspecify.annotations.Nullable;
 import io.consenso.Bytes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.MalformedFrameException;
@@ -35,6 +36,9 @@ public final class Seals {
 
     /** The digest before the unsealed outcomes. It holds from its index on. */
     private EntryOutcome base = EntryOutcome.withoutCalls(Long.MAX_VALUE, 0, 0);
+
+    /** The last mismatch that no seal has shown. Apply lane only. */
+    private @Nullable Mismatch suspicion;
 
     /** The entry at which the digest began anew. Later seals say nothing about earlier entries. */
     private long begunAt;
@@ -89,6 +93,15 @@ public final class Seals {
         trust.setMismatch(null);
     }
 
+    /** Begins a mismatch without a seal, which a crash may have prevented. A seal that follows decides. Apply lane. */
+    void suspect(Mismatch found) {
+        if (trust.mismatch() == null) {
+            suspicion = found;
+            trust.setMismatch(found);
+            mismatchChanged.run();
+        }
+    }
+
     /** Compares a seal with the own outcomes. Repeating it changes nothing. Apply lane. */
     void check(Bytes seal) throws MalformedFrameException {
         Mismatch before = trust.mismatch();
@@ -110,7 +123,7 @@ public final class Seals {
             Mismatch known = trust.mismatch();
             if (index < base.index()) {
                 continue;
-            } else if (digest != base.digest() && known == null) {
+            } else if (digest != base.digest() && (known == null || known.equals(suspicion))) {
                 trust.setMismatch(describe(index, digest, calls, build));
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);

@@ -15,7 +15,7 @@ class CommandBlockTest {
 
     @Test
     void refusedCommandsAreEmptyAndKeepTheirNumbersInAnEntry() throws MalformedFrameException {
-        Bytes entry = EntryCodec.encode(new Work(1, 2, List.of(block.refusing(List.of(0, 2)))));
+        Bytes entry = EntryCodec.encode(new Work(1, 2, List.of(block.refusing(List.of(0, 2))), Bytes.EMPTY));
 
         CommandBlock logged = EntryCodec.decode(entry).blocks().get(0);
 

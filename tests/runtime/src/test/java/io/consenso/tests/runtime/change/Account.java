@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.change;
 
+import java.nio.charset.StandardCharsets;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
@@ -19,6 +20,7 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
     enum Build {
         FIRST,
         REJECTS,
+        CANNOT_DECODE,
         ADDS_36,
         WRITES_OTHER_ROW,
         SWAPS_WRITES
@@ -31,8 +33,16 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
     long hidden;
 
     Account(Build build) {
-        super(Codec.UTF8, Codec.LONG);
+        super(Codec.of(command -> command.getBytes(StandardCharsets.UTF_8), bytes -> decode(build, bytes)), Codec.LONG);
         this.build = build;
+    }
+
+    private static String decode(Build build, byte[] bytes) throws IOException {
+        String command = new String(bytes, StandardCharsets.UTF_8);
+        if (build == Build.CANNOT_DECODE && command.equals("100")) {
+            throw new IOException("unknown type");
+        }
+        return command;
     }
 
     @Override

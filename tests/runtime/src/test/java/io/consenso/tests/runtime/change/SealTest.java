@@ -49,6 +49,33 @@ class SealTest extends BuildsTest {
         aSoleMemberStops();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLastCommandThatCannotBeDecodedStopsTheBuildEvenWithoutASeal(int size) {
+        add(begin(size), 100);
+        restart(cluster.peers(), Build.CANNOT_DECODE, 1);
+        run(10_000);
+
+        assertThat(cluster.halted())
+                .hasSize(size)
+                .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContainingAll("'100'", "cannot decode it"));
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
+    void aPlannedStopSealsItsLastCommand() {
+        options.snapshotOnClose(false);
+        PeerId only = begin(1);
+        add(only, 100);
+        node(only).run(replica(only)::close);
+        run(20);
+        restart(cluster.peers(), Build.ADDS_36, 1);
+        run(5_000);
+
+        assertThat(cluster.halted()).containsOnlyKeys(only);
+    }
+
     @Test
     void theMessageShowsTheRowThatDiffers() {
         PeerId only = begin(1);
