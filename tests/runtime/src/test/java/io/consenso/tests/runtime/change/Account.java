@@ -23,7 +23,9 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
         CANNOT_DECODE,
         ADDS_36,
         WRITES_OTHER_ROW,
-        SWAPS_WRITES
+        SWAPS_WRITES,
+        /** Differs only when a session ends. */
+        THROWS_AT_EXPIRY
     }
 
     private final Build build;
@@ -63,6 +65,13 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
             context().schedule("audit", Long.MAX_VALUE - 1, "0");
         }
         return balance;
+    }
+
+    @Override
+    public void sessionExpired(long session, long timeMillis) {
+        if (build == Build.THROWS_AT_EXPIRY) {
+            throw new IllegalStateException("unknown session");
+        }
     }
 
     private void write(String key, String value) {

@@ -8,7 +8,10 @@ import io.consenso.Bytes;
 import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
 import io.consenso.runtime.Replica;
+import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.change.Account.Build;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The common part of the tests whose members run different builds of {@link Account}. */
 abstract class BuildsTest extends ClusterTest<Account> {
+    static final PeerId REMOTE = PeerId.of("remote");
+
     private final Map<PeerId, Build> builds = new HashMap<>();
     private final Map<PeerId, Integer> versions = new HashMap<>();
 
@@ -34,10 +39,21 @@ abstract class BuildsTest extends ClusterTest<Account> {
 
     PeerId begin(int size) {
         prepare(size, 1);
+        return begin();
+    }
+
+    /** Starts the members 1 and 2 with data, and a witness. No majority can decide between them. */
+    void beginWithWitness() {
+        prepare(3, 1);
+        cluster.witnesses(cluster.peer(3));
+        begin();
+    }
+
+    private PeerId begin() {
         cluster.options(peer -> options.version(versions.getOrDefault(peer, 1)).build())
                 .start();
         PeerId leader = cluster.awaitLeader(SOON);
-        add(leader, 1);
+        add(cluster.isWitness(leader) ? cluster.peer(1) : leader, 1);
         run(1_000);
         return leader;
     }
@@ -82,9 +98,24 @@ abstract class BuildsTest extends ClusterTest<Account> {
         return cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE);
     }
 
+    Client openClient() {
+        SimulatedNode process = node(REMOTE);
+        process.start();
+        run(1);
+        return cluster.await(
+                process.call(() -> CompletableFuture.completedFuture(
+                        Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()))),
+                SOON);
+    }
+
+    void check() {
+        Client client = openClient();
+        cluster.await(node(REMOTE).call(() -> client.admin().check()), SOON);
+    }
+
     void assertAllServe(long balance) {
         run(6_000);
-        for (PeerId peer : cluster.peers()) {
+        for (PeerId peer : cluster.peersWithData()) {
             assertThat(health(peer).problem()).as("%s", peer).isEmpty();
             assertThat(cluster.await(query(peer), SOON).toLong()).isEqualTo(balance);
         }

@@ -5,12 +5,8 @@ package io.consenso.tests.runtime.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
-import io.consenso.client.Client;
-import io.consenso.client.ClientOptions;
-import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.change.Account.Build;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -176,16 +172,5 @@ class DisputeTest extends BuildsTest {
         cluster.machine(switched).hidden = 7;
 
         assertAllServe(1);
-    }
-
-    private void check() {
-        SimulatedNode process = node(PeerId.of("remote"));
-        process.start();
-        run(1);
-        CompletableFuture<Long> logged = process.call(() -> Client.open(
-                        process.transport(), GROUP, ClientOptions.defaults(), process.host())
-                .admin()
-                .check());
-        cluster.await(logged, SOON);
     }
 }
