@@ -73,6 +73,14 @@ final class DigestVote {
                         .allMatch(own.at(own.last())::equals);
     }
 
+    /** Returns whether the report of this member bears out the verdict. One that lags or replays shows nothing yet. */
+    boolean isBorneOutBy(PeerId member, Divergence verdict) {
+        Digests report = reports.getOrDefault(member, Digests.NONE);
+        return verdict.replica().equals(self)
+                ? report.firstDifference(reports.getOrDefault(self, Digests.NONE)).isPresent()
+                : report.last() >= verdict.index();
+    }
+
     /** Keeps a single digest that differs, in case the member sends no report. */
     void sampled(PeerId member, Digests sample) {
         samples.put(member, sample);

@@ -79,8 +79,7 @@ final class Dispute {
      * @param verdicts those that are certain
      * @param confirmedAt the last entry at which a majority has the results of this replica, or 0
      */
-    void decide(List<Divergence> verdicts, Opinions opinions, long confirmedAt) {
-        Sides sides = Sides.of(context.self(), verdicts, opinions);
+    void decide(Sides sides, List<Divergence> verdicts, Opinions opinions, long confirmedAt) {
         Optional<Divergence> lost = sides.lost();
         stored.setVerdict(lost.map(Dispute::encode));
         inherited = inherited.filter(verdict -> lost.isPresent() && lost.get().isOfState() == verdict.isOfState());
@@ -121,7 +120,7 @@ final class Dispute {
         mismatch = found;
         boolean isExcused = found != null
                 && (found.equals(trust.ruling().excused())
-                        || confirmedAt >= found.index()
+                        || trust.covers(confirmedAt, found)
                         || (!found.isBinding() && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
         return isExcused ? found : null;
     }
@@ -149,6 +148,10 @@ final class Dispute {
         Trust.Ruling before = trust.ruling();
         if (!ruling.equals(before)) {
             trust.setRuling(ruling);
+            Mismatch excused = ruling.excused();
+            if (excused != null && !excused.equals(before.excused()) && !trust.acceptsDifferences()) {
+                LOG.warn("{}: differs from a seal in the log: {}", context.name(), excused.text());
+            }
             if (!ruling.problem().equals(before.problem())) {
                 ruling.problem().ifPresent(text -> LOG.error("{}: {}", context.name(), text));
             }

@@ -236,9 +236,10 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     private DigestReport.Builder ownOpinion() {
         Mismatch mismatch = trust.mismatch();
         boolean isBound = mismatch != null && mismatch.isBinding() && trust.openMismatch() != null;
+        boolean replays = isBound || !events.hasCaughtUp();
         DigestReport.Builder opinion = DigestReport.newBuilder()
-                .setReplays(isBound || !events.hasCaughtUp())
-                .setOverrulesSeal(mismatch != null && !isBound)
+                .setReplays(replays)
+                .setOverrulesSeal(mismatch != null && !replays)
                 .setDifference(mismatch == null ? "" : mismatch.text())
                 .setCopiedAt(stored.copiedAt());
         LongStream origins = results.verdicts().stream()
@@ -278,7 +279,12 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         List<Divergence> certain = known.stream()
                 .filter(verdict -> trustsStates || !verdict.isOfState())
                 .toList();
-        dispute.decide(certain, opinions, results.confirmedAt());
+        Sides sides = Sides.of(context.self(), certain, opinions, this::bearsOut);
+        dispute.decide(sides, certain, opinions, results.confirmedAt());
+    }
+
+    private boolean bearsOut(PeerId peer, Divergence verdict) {
+        return (verdict.isOfState() ? states : results).isBorneOutBy(peer, verdict);
     }
 
     private void announce(Divergence divergence) {

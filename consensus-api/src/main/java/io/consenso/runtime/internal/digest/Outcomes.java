@@ -118,11 +118,12 @@ public final class Outcomes {
 
     /**
      * Returns whether the state at this index may be captured. A seal in the rest of the stored log may refute it. A
-     * requested snapshot waits only for committed entries, because a repair may need it before anything can commit.
+     * requested snapshot waits only for committed entries, because a repair may need it before anything can commit. In
+     * a dispute, all others wait, because this may be the build that must go back.
      */
     public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
         boolean isReplaying = hasSeals && index < replay.lastIndex() && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
-        return !isReplaying && trust.mayTakeSnapshot();
+        return !isReplaying && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
     }
 
     /** Continues with the digest of a snapshot. */

@@ -40,9 +40,6 @@ public final class Seals {
     /** The last mismatch that no seal has shown. Apply lane only. */
     private @Nullable Mismatch suspicion;
 
-    /** The entry at which the digest began anew. Later seals say nothing about earlier entries. */
-    private long begunAt;
-
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
@@ -76,7 +73,7 @@ public final class Seals {
 
     /** Records that the digest has begun anew in an entry. That entry needs no seal, unless it has outcomes. */
     synchronized void begin(long index, long timeMillis, int digest, boolean hasOutcome) {
-        begunAt = index;
+        trust.digestBegan(index);
         EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
         if (unsealed.isEmpty()) {
             base = begun;
@@ -123,7 +120,7 @@ public final class Seals {
             Mismatch known = trust.mismatch();
             if (index < base.index()) {
                 continue;
-            } else if (digest != base.digest() && (known == null || known.equals(suspicion))) {
+            } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
                 trust.setMismatch(describe(index, digest, calls, build));
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);
@@ -134,8 +131,17 @@ public final class Seals {
         }
     }
 
+    /** The first mismatch describes a difference best, so only a stronger one replaces it. */
+    private boolean isReplacedBy(Mismatch known, long index, long build) {
+        return known.equals(suspicion) || (!known.isBinding() && isBinding(index, build));
+    }
+
+    private boolean isBinding(long index, long build) {
+        return build <= context.version().application() && replay.covers(index, base.timeMillis());
+    }
+
     private boolean isEndedBy(Mismatch known, long matchingIndex) {
-        return matchingIndex >= known.index() && (known.index() >= begunAt || trust.openMismatch() == null);
+        return trust.covers(matchingIndex, known) || (matchingIndex >= known.index() && trust.openMismatch() == null);
     }
 
     private Mismatch describe(long index, int digest, Bytes calls, long build) throws MalformedFrameException {
@@ -147,8 +153,7 @@ public final class Seals {
         if (trust.acceptsDifferences()) {
             LOG.error("{}: {}; it goes on, because haltOnDivergence is false", context.name(), text);
         }
-        boolean isBinding = build <= context.version().application() && replay.covers(index, base.timeMillis());
-        return new Mismatch(index, found.isPresent(), isBinding, text);
+        return new Mismatch(index, found.isPresent(), isBinding(index, build), text);
     }
 
     private void dropFirst() {
@@ -190,9 +195,11 @@ public final class Seals {
     public synchronized Bytes takeRest(long appliedIndex) {
         takenTo = 0;
         Bytes seal = take(appliedIndex);
-        if (seal.isEmpty() && trust.mismatch() != null && maySeal(appliedIndex)) {
+        Mismatch overruled = trust.mismatch();
+        if (seal.isEmpty() && overruled != null && maySeal(appliedIndex)) {
             writer.begin(context.version().application());
-            writer.add(base);
+            // The entry of the mismatch may have had no outcome here.
+            writer.add(EntryOutcome.withoutCalls(Math.max(base.index(), overruled.index()), 0, base.digest()));
             seal = writer.end();
         }
         writer.release();

@@ -6,6 +6,7 @@ import io.consenso.Divergence;
 import io.consenso.PeerId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Where a replica stands among members that differ.
@@ -22,15 +23,21 @@ record Sides(
         List<PeerId> opponents,
         boolean isOldBuild,
         boolean isNewBuild) {
-    static Sides of(PeerId self, List<Divergence> verdicts, Opinions opinions) {
+    /** @param bearsOut whether the digests of a peer bear out a verdict. Otherwise it takes no side */
+    static Sides of(PeerId self, List<Divergence> verdicts, Opinions opinions, BiPredicate<PeerId, Divergence> bearsOut) {
         Optional<Divergence> outvoted = verdicts.stream()
                 .filter(verdict -> verdict.isOutvoted() && verdict.replica().equals(self))
                 .findFirst();
         List<Divergence> undecided = verdicts.stream().filter(opinions::isOpen).toList();
         List<PeerId> named = verdicts.stream().map(Divergence::replica).toList();
-        // A peer that admits a verdict has lost against its own build.
+        // A member that admits a verdict has lost against its own build, whichever builds run now.
+        boolean admits = outvoted.isPresent() && opinions.reportOf(self).hasVerdict();
+        List<Divergence> atIssue = outvoted.map(List::of).orElse(verdicts);
         List<PeerId> peers = opinions.members().stream()
                 .filter(peer -> !peer.equals(self) && !opinions.reportOf(peer).hasVerdict())
+                .filter(peer -> admits
+                        || named.contains(peer)
+                        || atIssue.stream().anyMatch(verdict -> bearsOut.test(peer, verdict)))
                 .toList();
         List<PeerId> differing = peers.stream()
                 .filter(peer -> named.contains(peer) != outvoted.isPresent())
@@ -44,7 +51,7 @@ record Sides(
                 outvoted,
                 undecided,
                 opponents,
-                !opponents.isEmpty() && opponents.stream().allMatch(peer -> opinions.isNewer(peer, self)),
+                !admits && (outvoted.isPresent() || !opponents.isEmpty()) && opponents.stream().allMatch(peer -> opinions.isNewer(peer, self)),
                 !older.isEmpty() && differing.containsAll(older));
     }
 

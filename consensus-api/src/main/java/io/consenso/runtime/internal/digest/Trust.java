@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,9 @@ public final class Trust {
     private volatile @Nullable Mismatch mismatch;
     private volatile Ruling ruling = Ruling.NONE;
     private volatile boolean isStalled;
+
+    /** The entries at which the digest has begun anew since the start. Only a new version adds one. */
+    private volatile List<Long> beginnings = List.of();
 
     /**
      * What a dispute has decided.
@@ -51,9 +56,24 @@ public final class Trust {
         return acceptsDifferences || (mayServe() && !ruling.isNewBuild);
     }
 
-    /** Returns whether a peer may copy the state, and a new version may begin the comparison anew. */
+    /** Returns whether a peer may copy the state. */
     public boolean isUndisputed() {
         return acceptsDifferences || (mayTakeSnapshot() && !ruling.isDisputed);
+    }
+
+    /** Returns whether the digest may begin anew. No later seal could correct one that this replica has overruled. */
+    public boolean mayRaiseVersion() {
+        return isUndisputed() && mismatch == null;
+    }
+
+    /** Returns whether the digest at this index contains the entry of the mismatch. */
+    boolean covers(long index, Mismatch found) {
+        return index >= found.index() && beginnings.stream().noneMatch(begun -> begun > found.index() && begun <= index);
+    }
+
+    /** Apply lane. */
+    void digestBegan(long index) {
+        beginnings = Stream.concat(beginnings.stream(), Stream.of(index)).toList();
     }
 
     boolean maySeal() {

@@ -100,6 +100,11 @@ public final class DigestComparison {
                 || current.progress().membership().isWitness(to);
     }
 
+    /** Returns whether this replica has applied all that was committed before its start, and is in no dispute. */
+    boolean isSound() {
+        return operations.catchUp().isReachedBy(apply.appliedIndex()) && features.outcomes().trust().isUndisputed();
+    }
+
     /** Returns the replicas that are known to differ. Any thread. */
     public List<Divergence> known() {
         DivergenceSearch begun = search;

@@ -78,12 +78,18 @@ class RemedyTest extends BuildsTest {
         assertAllServe(101);
     }
 
+    /** With one version, the members cannot tell this from a restart of all with a wrong build. */
     @Test
-    void allCanGoBackTogetherAfterAWrongLeaderHasSealed() {
+    void theOptionOverrulesTheSealOfAWrongLeaderAfterAllHaveGoneBack() {
         disputeWithAWrongLeader();
         restart(cluster.peers(), Build.FIRST, 1);
-        assertAllServe(101);
+        run(10_000);
+        assertThat(cluster.halted()).containsOnlyKeys(cluster.peersWithData());
 
+        options.haltOnDivergence(false);
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+        options.haltOnDivergence(true);
         restart(cluster.peers(), Build.FIRST, 1);
         assertAllServe(101);
     }
@@ -93,7 +99,11 @@ class RemedyTest extends BuildsTest {
         disputeWithAWrongLeader();
         PeerId right = cluster.peer(1);
         cluster.peers().forEach(cluster::crash);
+        options.haltOnDivergence(false);
         recover(right);
+        run(6_000);
+        options.haltOnDivergence(true);
+        restart(List.of(right), Build.FIRST, 1);
         run(6_000);
 
         assertThat(health(right).problem()).isEmpty();
