@@ -143,7 +143,7 @@ public final class ApplyLane {
 
     private boolean mayCapture() {
         boolean isOver = stopped || (closing && !capture.isLastWanted());
-        return !isOver && position.index() > 0 && !features.check().holdsSnapshot() && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested());
+        return !isOver && position.index() > 0 && !features.check().holdsSnapshot() && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested() || trigger.isOverdue());
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */

@@ -77,7 +77,7 @@ final class GroupEntries implements Duty {
         } else if (!isChangingMembers || isUrgent) {
             isConsulted = true;
             // A new version would hide a difference, and end the way back to the former build.
-            Optional<Version> raised = apply.features().outcomes().trust().isUndisputed()
+            Optional<Version> raised = apply.features().outcomes().trust().mayRaiseVersion()
                     ? versions.next(apply.version(), members)
                     : Optional.empty();
             Version version = raised.orElse(apply.version());
@@ -118,6 +118,9 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
+        if (progress.role() == Role.LEADER && versions.awaitsReplay()) {
+            return State.BUSY;
+        }
         return progress.role() != Role.LEADER || (isConsulted && knowsVersion()) ? State.IDLE : State.WATCHING;
     }
 

@@ -181,6 +181,7 @@ final class Operations {
         redundancy.heard(peer, envelope);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
             space.heard(peer, envelope.disks().space());
+            groupEntries.versions().heardFit(peer, (envelope.disks().space() & Redundancy.UNFIT) == 0);
         } else if (envelope.kind() == Envelope.Kind.SNAPSHOT_CHUNK) {
             search.onChunk();
         }

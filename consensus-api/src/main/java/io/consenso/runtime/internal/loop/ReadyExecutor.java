@@ -32,7 +32,6 @@ final class ReadyExecutor<M> {
     private final ShortPath shortPath;
     private final DiskSpace space;
     private final Redundancy redundancy;
-    private final CatchUp catchUp;
     private final Function<M, Frame> encoding;
     private final Function<Ready.Send<M>, FrameSender.Prepared<M>> preparingNow;
     private final CommitNotices<M> notices;
@@ -63,7 +62,6 @@ final class ReadyExecutor<M> {
         this.shortPath = shortPath;
         space = operations.space();
         redundancy = operations.redundancy();
-        catchUp = operations.catchUp();
         encoding = protocol.codec()::encode;
         preparingNow = message -> prepare(message, log.durableCount());
         notices = new CommitNotices<>(protocol, frames);
@@ -81,7 +79,7 @@ final class ReadyExecutor<M> {
         Progress before = current.progress();
         Ready<M> ready =
                 shortPath.isSteady() ? polled : frames.acrossChange(polled, () -> follow(before, polled.progress()));
-        redundancy.follow(ready.progress(), catchUp.isReachedBy(ready.progress().commitIndex()), nowNanos);
+        redundancy.follow(ready.progress(), digests.isSound(), nowNanos);
         Log.Batch change = log.append(ready);
         if (pacing.isAsleep()
                 && before.role() == Role.LEADER

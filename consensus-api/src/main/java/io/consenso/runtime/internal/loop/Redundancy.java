@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * otherwise.
  */
 final class Redundancy {
-    /** The sender knows no leader, lacks committed entries after a start or a snapshot, or its disk hangs. */
+    /** The sender knows no leader, has not caught up after a start or a snapshot, is in a dispute, or its disk hangs. */
     static final int UNFIT = 4;
 
     private final ReplicaContext context;
@@ -82,8 +82,8 @@ final class Redundancy {
      * Decides whether this replica can take part. Call it before the messages of each poll are sent, also on the {@link
      * ShortPath}: no input reports that a disk hangs.
      */
-    void follow(Progress progress, boolean hasCaughtUp, long nowNanos) {
-        isFit = hasCaughtUp
+    void follow(Progress progress, boolean isSound, long nowNanos) {
+        isFit = isSound
                 && progress.leader().isPresent()
                 && !context.node().log().isWritingSince(nowNanos - ReplicaContext.HANGING_NANOS);
     }

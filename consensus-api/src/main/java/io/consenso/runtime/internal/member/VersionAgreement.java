@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.runtime.internal.wire.SupportedVersion;
+import io.consenso.runtime.internal.wire.Format;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,6 +29,11 @@ public final class VersionAgreement {
 
     private boolean isRefused;
 
+    /** The peers whose build has replayed their log, and is in no dispute. */
+    private final Set<PeerId> fit = new HashSet<>();
+
+    private boolean awaitsReplay;
+
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
@@ -38,12 +44,29 @@ public final class VersionAgreement {
 
     /** Records the version that a peer has reported. */
     public void heard(PeerId peer, Version version) {
-        supported.put(peer, version);
+        if (!version.equals(supported.put(peer, version))) {
+            fit.remove(peer);
+        }
+    }
+
+    /** Records whether a peer can take part. Call it after {@link #heard}. */
+    public void heardFit(PeerId peer, boolean isFit) {
+        if (isFit) {
+            fit.add(peer);
+        } else {
+            fit.remove(peer);
+        }
+    }
+
+    /** Returns whether the last call of {@link #next} has held a version back for a member that cannot take part yet. */
+    public boolean awaitsReplay() {
+        return awaitsReplay;
     }
 
     /** Forgets all reports. The peers that run report again with their next messages. */
     void forgetReports() {
         supported.clear();
+        fit.clear();
     }
 
     /** Returns the peers without a report. */
@@ -57,6 +80,7 @@ public final class VersionAgreement {
     /** Forgets what a peer has reported, because it may return with another build. */
     public void disconnected(PeerId peer) {
         supported.remove(peer);
+        fit.remove(peer);
     }
 
     /** Forgets everything. What a replica has heard before it leads can be old. */
@@ -83,6 +107,7 @@ public final class VersionAgreement {
      * @param group the version of the group at the applied position
      */
     public Optional<Version> next(Version group, Membership membership) {
+        awaitsReplay = false;
         Version reached = isRefused ? group : group.union(proposed);
         if (reached.includes(own)) {
             return Optional.empty();
@@ -96,7 +121,11 @@ public final class VersionAgreement {
         for (PeerId peer : members) {
             common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
         }
-        if (reached.includes(common)) {
+        // A member whose new build differs from the seals must still be able to go back.
+        awaitsReplay = Format.SEALS.isPartOf(group)
+                && !reached.includes(common)
+                && membership.members().keySet().stream().anyMatch(peer -> !peer.equals(self) && !fit.contains(peer));
+        if (reached.includes(common) || awaitsReplay) {
             return Optional.empty();
         }
         proposed = proposed.union(common);
