@@ -62,11 +62,16 @@ abstract class BuildsTest extends ClusterTest<Account> {
     void restart(List<PeerId> peers, Build build, int version) {
         peers.stream().filter(peer -> node(peer).isUp()).forEach(cluster::crash);
         for (PeerId peer : peers) {
-            builds.put(peer, build);
-            versions.put(peer, version);
+            useBuild(peer, build, version);
             cluster.restart(peer);
         }
         runUntil(() -> peers.stream().allMatch(peer -> cluster.replica(peer).isPresent()));
+    }
+
+    /** Chooses the build for the next start of this member. */
+    void useBuild(PeerId peer, Build build, int version) {
+        builds.put(peer, build);
+        versions.put(peer, version);
     }
 
     void upgrade(PeerId peer, Build build, int version) {

@@ -110,6 +110,29 @@ class RemedyTest extends BuildsTest {
         assertThat(add(right, 1)).isEqualTo(102);
     }
 
+    @Test
+    void theOddReplicaCanBeRebuiltWhileTheThirdNeedsASnapshot() {
+        options.trailingEntries(0);
+        PeerId right = begin(3);
+        PeerId wrong = others(right).get(0);
+        PeerId away = others(right).get(1);
+        upgrade(wrong, Build.ADDS_36, 1);
+        lead(right);
+        cluster.crash(away);
+        add(right, 100);
+        run(5_000);
+        checkpoint(right);
+        cluster.restart(away);
+        run(5_000);
+
+        cluster.crash(wrong);
+        useBuild(wrong, Build.FIRST, 1);
+        cluster.loseDisk(wrong);
+        runUntil(() -> health(right).isReady() && health(away).isReady());
+        cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), wrong), SOON);
+        assertAllServe(101);
+    }
+
     private void disputeWithAWrongLeader() {
         beginWithWitness();
         upgrade(cluster.peer(2), Build.ADDS_36, 1);
