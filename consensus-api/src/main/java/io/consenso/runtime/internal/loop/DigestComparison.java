@@ -91,11 +91,15 @@ public final class DigestComparison {
         });
     }
 
-    /** Returns whether this peer may copy the state. A witness copies none. */
-    boolean mayGiveSnapshot(PeerId to, long storageId) {
+    /** Records the storage of an accepted frame. A dispute with a member ends when it returns with another one. */
+    void heard(PeerId from, long storageId) {
         if (search != null) {
-            search().heard(to, storageId);
+            search().heard(from, storageId);
         }
+    }
+
+    /** Returns whether this peer may copy the state. A witness copies none. */
+    boolean mayGiveSnapshot(PeerId to) {
         return features.outcomes().trust().isUndisputed()
                 || current.progress().membership().isWitness(to);
     }

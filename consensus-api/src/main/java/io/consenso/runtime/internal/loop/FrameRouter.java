@@ -191,6 +191,7 @@ public final class FrameRouter<M> implements Transport.Receiver, Inbox.Handler {
         if (!formation.fence().accepts(from, envelope)) {
             return;
         }
+        digests.heard(from, envelope.storageId());
         boolean isOther = peers.isOther(from, envelope.storageId());
         if (!isOther) {
             operations.heard(from, envelope);

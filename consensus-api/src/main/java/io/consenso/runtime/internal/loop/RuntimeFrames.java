@@ -62,7 +62,7 @@ final class RuntimeFrames {
                 }
             }
             case SNAPSHOT_REQUEST -> {
-                return !digests.mayGiveSnapshot(from, envelope.storageId()) || snapshots.onRequest(from, content);
+                return !digests.mayGiveSnapshot(from) || snapshots.onRequest(from, content);
             }
             case SNAPSHOT_CHUNK -> snapshots.onChunk(from, content);
             case SLEEP ->
