@@ -46,6 +46,11 @@ public final class Standalone implements AutoCloseable {
         }
     }
 
+    /** Lets a version take effect. Throws what the state throws. */
+    public void raise(int version) {
+        state.versionRaised(version);
+    }
+
     /** Ends a log entry. */
     public void entryApplied() {
         try {

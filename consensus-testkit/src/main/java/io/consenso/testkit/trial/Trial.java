@@ -7,6 +7,7 @@ import io.consenso.DiskState;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
+import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.engine.EngineFactory;
 import io.consenso.spi.Log;
@@ -27,6 +28,7 @@ import io.consenso.testkit.trial.internal.run.FailedRun;
 import io.consenso.testkit.trial.internal.run.MachinePlan;
 import io.consenso.testkit.trial.internal.run.Run;
 import io.consenso.testkit.trial.internal.run.TrialPlan;
+import io.consenso.testkit.trial.internal.run.UpgradePlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +85,7 @@ public final class Trial<S extends ReplicatedState> {
     private final Function<RandomGenerator, Function<Supplier<Path>, S>> machines;
     private final Map<String, Consumer<S>> endings = new LinkedHashMap<>();
     private final Map<String, Consumer<S>> invariants = new LinkedHashMap<>();
+    private Optional<UpgradePlan> upgrade = Optional.empty();
     private List<Integer> replicas = List.of(3, 5);
     private List<Integer> groups = List.of(1);
     private boolean hasWitness;
@@ -115,9 +118,29 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Creates a trial of a state machine on an engine. The supplier returns a new state machine at each call. One that is a
      * {@link DiskState} or {@link AutoCloseable} is closed when its process ends, also by a crash.
+     *
+     * <p>The version of the group rises every few seconds. To choose the versions, use {@link #ofUpgrade}.
      */
     public static <S extends ReplicatedState> Trial<S> of(EngineFactory<?> engine, Supplier<S> machine) {
         return ofVarying(engine, random -> machine);
+    }
+
+    /**
+     * Creates a trial of a change of the application. The group starts with the old build. During the faults, the nodes
+     * crash and restart with the new one, one by one or all at once. In some runs, they first go back, before the
+     * version rises. After the upgrade, all nodes crash and apply their logs again.
+     *
+     * <p>A run fails if the builds give different replies, events, timers or writes for the same command, or if {@code
+     * versionRaised} or {@code restore} throws. They may word a rejection differently, and answer a query differently.
+     * The checks of {@link #always}, {@link #atEnd} and {@link #digest} run only on the new build.
+     *
+     * @throws IllegalArgumentException if the new build has a lower version
+     */
+    public static <S extends StateMachine> Trial<S> ofUpgrade(
+            EngineFactory<?> engine, ApplicationBuild<?> oldBuild, ApplicationBuild<S> newBuild) {
+        Trial<S> trial = of(engine, newBuild::create);
+        trial.upgrade = Optional.of(new UpgradePlan(oldBuild.parts(), newBuild.parts()));
+        return trial;
     }
 
     /**
@@ -256,7 +279,8 @@ public final class Trial<S extends ReplicatedState> {
 
     /**
      * Sets the specification that the replies are compared with; made for each run. Default: the state machine itself,
-     * which applies one command at a time, with the time, seed and decision with which the group applied it.
+     * which applies one command at a time, with the time, seed and decision with which the group applied it. Only
+     * this default is told when the version rises.
      */
     public Trial<S> model(Supplier<? extends Model<?>> specification) {
         model = Optional.of(specification);
@@ -392,6 +416,7 @@ public final class Trial<S extends ReplicatedState> {
                         comparesWholeStates,
                         model,
                         checksLinearizability),
+                upgrade,
                 new ClusterPlan(replicas, groups, hasWitness, hasAutopilot, storage, transport),
                 clients,
                 workload,

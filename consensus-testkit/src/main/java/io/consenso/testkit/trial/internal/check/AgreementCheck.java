@@ -24,7 +24,13 @@ public final class AgreementCheck {
     private final Map<Long, Bytes> decisions = new HashMap<>();
     private final Map<Long, Command> commands = new HashMap<>();
     private final Consumer<AssertionError> finding;
+    private final boolean comparesReplies;
+    private final List<Rise> rises = new ArrayList<>();
     private long latestMillis = Long.MIN_VALUE;
+    private int version = 1;
+
+    /** A version that has taken effect after {@code place} commands. */
+    record Rise(int place, int version) {}
 
     /**
      * An applied command.
@@ -51,14 +57,36 @@ public final class AgreementCheck {
         }
     }
 
-    /** Creates a check that reports differences to this consumer. */
-    public AgreementCheck(Consumer<AssertionError> finding) {
+    /**
+     * Creates a check that reports differences to this consumer.
+     *
+     * @param comparesReplies false if {@link Outcomes} does that
+     */
+    public AgreementCheck(Consumer<AssertionError> finding, boolean comparesReplies) {
         this.finding = finding;
+        this.comparesReplies = comparesReplies;
+    }
+
+    /** A replica has learned a version after n commands. The first one has it from the log, not from a snapshot. */
+    void raised(int n, int to) {
+        if (to > version) {
+            version = to;
+            rises.add(new Rise(n, to));
+        }
+    }
+
+    /** Returns the highest version that a state machine was told. */
+    public int version() {
+        return version;
+    }
+
+    List<Rise> rises() {
+        return rises;
     }
 
     /** A replica has applied its n-th command, counted from 0. */
     void applied(PeerId by, int n, Command command, long operation, Bytes reply, long digest) {
-        long what = mix(mix(reply.crc32c(), digest), mix(command.timeMillis(), command.seed()));
+        long what = mix(mix(comparesReplies ? reply.crc32c() : 0, digest), mix(command.timeMillis(), command.seed()));
         Applied now = new Applied(command.index(), command.ordinal(), operation, what, chain(n, operation, what), by);
         if (n < order.size()) {
             Applied first = order.get(n);

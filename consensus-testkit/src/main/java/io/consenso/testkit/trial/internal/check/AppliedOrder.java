@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * Checks whether the order in which commands were applied explains a history. It nearly always does, and the check
@@ -23,13 +24,18 @@ import java.util.Optional;
  */
 final class AppliedOrder<S> {
     private final Model<S> model;
+    private final IntPredicate raisesVersion;
+    private final AgreementCheck agreement;
     private final List<Operation> commands;
 
     /** The answered queries that have no position yet, in the order of their invocation. */
     private final Deque<Operation> queries = new ArrayDeque<>();
 
-    AppliedOrder(Model<S> model, AgreementCheck agreement, List<Operation> operations) {
+    /** @param raisesVersion gives the model its next version before the command at this place, if any */
+    AppliedOrder(Model<S> model, IntPredicate raisesVersion, AgreementCheck agreement, List<Operation> operations) {
         this.model = model;
+        this.raisesVersion = raisesVersion;
+        this.agreement = agreement;
         commands = operations.stream()
                 .filter(operation -> operation.kind() == Kind.COMMAND && agreement.timesApplied(operation.id()) > 0)
                 .sorted(Comparator.comparingInt(operation -> agreement.placeOf(operation.id())))
@@ -49,8 +55,8 @@ final class AppliedOrder<S> {
         S state = model.initial();
         for (int i = 0; i < commands.size(); i++) {
             Operation command = commands.get(i);
-            Optional<Operation> overtaken =
-                    placeQueries(state, returnedFirst[i]).filter(query -> query.precedes(command));
+            Optional<Operation> overtaken = placeQueriesBefore(agreement.placeOf(command.id()), state, returnedFirst[i])
+                    .filter(query -> query.precedes(command));
             if (overtaken.isPresent()) {
                 return overtaken;
             }
@@ -60,7 +66,16 @@ final class AppliedOrder<S> {
             }
             state = step.next();
         }
-        return placeQueries(state, Long.MAX_VALUE);
+        return placeQueriesBefore(Integer.MAX_VALUE, state, Long.MAX_VALUE);
+    }
+
+    /** As {@link #placeQueries}, but also after each rise of the version before the command at this place. */
+    private Optional<Operation> placeQueriesBefore(int place, S state, long returnedFirst) {
+        Optional<Operation> unplaced = placeQueries(state, returnedFirst);
+        while (raisesVersion.test(place)) {
+            unplaced = placeQueries(state, returnedFirst);
+        }
+        return unplaced;
     }
 
     /**

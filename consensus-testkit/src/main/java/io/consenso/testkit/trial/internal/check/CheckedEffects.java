@@ -51,7 +51,7 @@ final class CheckedEffects implements Effects {
 
     @Override
     public void schedule(String name, long atMillis, Bytes command) {
-        long tag = -1 - (((long) steps << TIMERS_PER_STEP_BITS) + calls.size());
+        long tag = -1 - (((long) steps << TIMERS_PER_STEP_BITS) + check.timerNumber(calls));
         call(effects -> {
             effects.schedule(name, atMillis, Tagged.command(tag, command));
             return new EffectCall.Schedule(name, atMillis, command, tag);

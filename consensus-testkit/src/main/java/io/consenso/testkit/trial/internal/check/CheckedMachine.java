@@ -173,6 +173,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
             }
             version = to;
             raised.accept(to);
+            agreement.raised(applied, to);
             machine.versionRaised(to);
         }
 

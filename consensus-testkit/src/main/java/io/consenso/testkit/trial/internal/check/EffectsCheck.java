@@ -31,6 +31,7 @@ public final class EffectsCheck {
 
     private final History history;
     private final Consumer<AssertionError> finding;
+    private final boolean comparesCalls;
     private final List<List<EffectCall>> steps = new ArrayList<>();
     private final Map<Long, List<EffectCall>> callsOfOperations = new HashMap<>();
     private final List<Bytes> events = new ArrayList<>();
@@ -76,9 +77,22 @@ public final class EffectsCheck {
         }
     }
 
-    public EffectsCheck(History history, Consumer<AssertionError> finding) {
+    /**
+     * Creates a check that reports differences to this consumer.
+     *
+     * @param comparesCalls false for two builds, which may make other calls with the same {@link Outcome}
+     */
+    public EffectsCheck(History history, Consumer<AssertionError> finding, boolean comparesCalls) {
+        this.comparesCalls = comparesCalls;
         this.history = history;
         this.finding = finding;
+    }
+
+    /** Returns the number of the timer that a step sets after these calls. It is equal on all replicas. */
+    long timerNumber(List<EffectCall> calls) {
+        return comparesCalls
+                ? calls.size()
+                : calls.stream().filter(EffectCall.Schedule.class::isInstance).count();
     }
 
     /** Returns the operation for the tag of a command. That of a timer begins when the first replica applies it. */
@@ -102,7 +116,7 @@ public final class EffectsCheck {
     /** A replica has taken its n-th step, counted from 0. The expiry of a session has no cause. */
     void step(PeerId by, int n, Optional<Cause> cause, List<EffectCall> calls, boolean hasThrown) {
         if (n < steps.size()) {
-            if (!steps.get(n).equals(calls)) {
+            if (comparesCalls && !steps.get(n).equals(calls)) {
                 find("replicas differ in the effects of a command: " + steps.get(n) + ", but " + calls + " on " + by);
             }
             return;

@@ -7,11 +7,13 @@ import io.consenso.testkit.history.Linearizability;
 import io.consenso.testkit.history.Model;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /** Compares the results that clients received with the commands that replicas applied. */
 public record HistoryCheck(History history, AgreementCheck agreement) {
@@ -27,28 +29,35 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
 
     /** Tries the order of the log first, which is nearly always an explanation, and then all others. */
     public void requireLinearizable(Model<?> model) {
-        if (unexplained(model).isPresent()) {
+        if (unexplained(model, place -> false).isPresent()) {
             Linearizability.check(history, model).requireLinearizable();
         }
     }
 
-    /** Uses the state machine itself as the model. Other orders are tried only with one that is cheap to copy. */
-    public void requireLinearizable(Machines<?> machines, EffectsCheck effects) {
-        Optional<Operation> unexplained;
-        try (ReplayedMachine model = new ReplayedMachine(machines, agreement, effects)) {
-            unexplained = unexplained(model);
+    /**
+     * Uses the state machine itself as the model. Other orders are tried only with one that is cheap to copy. Such a
+     * copy knows no versions, so they must not matter.
+     */
+    public void requireLinearizable(Machines<?> machines, Optional<Rollout> rollout, EffectsCheck effects) {
+        try (ReplayedMachine model = new ReplayedMachine(machines, rollout, agreement, effects)) {
+            Optional<Operation> unexplained = unexplained(model, model::raisesVersion);
+            if (unexplained.isEmpty()) {
+                return;
+            }
+            String replies = model.describeReplies(unexplained.get());
+            if (!machines.arePlain()
+                    || rollout.isPresent()
+                    || !unexplained(model, place -> false).equals(unexplained)) {
+                throw new AssertionError(
+                        "not linearizable: one state machine that applies the log does not explain operation "
+                                + unexplained.get().id() + " of " + unexplained.get() + replies);
+            }
         }
-        if (unexplained.isPresent() && machines.arePlain()) {
-            Model<?> copied = Model.ofApplied(machines::createPlain, operation -> agreement.appliedAs(operation.id()));
-            Linearizability.check(history, copied).requireLinearizable();
-        } else if (unexplained.isPresent()) {
-            throw new AssertionError(
-                    "not linearizable: one state machine that applies the log does not explain operation "
-                            + unexplained.get().id() + " of " + unexplained.get());
-        }
+        Model<?> copied = Model.ofApplied(machines::createPlain, operation -> agreement.appliedAs(operation.id()));
+        Linearizability.check(history, copied).requireLinearizable();
     }
 
-    private <T> Optional<Operation> unexplained(Model<T> model) {
+    private <T> Optional<Operation> unexplained(Model<T> model, IntPredicate raisesVersion) {
         Map<String, List<Operation>> objects = new TreeMap<>();
         boolean isOne = history.operations().stream()
                 .anyMatch(operation -> operation.key().isEmpty());
@@ -57,7 +66,8 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
                     .add(operation);
         }
         for (List<Operation> operations : objects.values()) {
-            Optional<Operation> unexplained = new AppliedOrder<>(model, agreement, operations).unexplained();
+            Optional<Operation> unexplained =
+                    new AppliedOrder<>(model, raisesVersion, agreement, operations).unexplained();
             if (unexplained.isPresent()) {
                 return unexplained;
             }

@@ -15,29 +15,49 @@ import io.consenso.testkit.history.Model;
 import io.consenso.testkit.history.Operation;
 import io.consenso.testkit.machine.Standalone;
 import io.consenso.testkit.simulation.TemporaryFiles;
+import io.consenso.testkit.trial.internal.environment.Build;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The application's state machine as a model that only moves forward, so it needs no snapshots. A state is the number of
  * commands since {@link #initial}, which starts a new state machine.
+ *
+ * <p>In an upgrade, the new build is the model. The old one runs beside it until the version rises. It may answer a
+ * query in another way, but each command must have the same outcome, also one that snapshots have kept from the other
+ * build.
  */
 final class ReplayedMachine implements Model<Integer>, AutoCloseable {
     private final Machines<?> machines;
+    private final Optional<Rollout> rollout;
     private final AgreementCheck agreement;
     private final EffectsCheck effects;
     private final TemporaryFiles files = new TemporaryFiles();
     private final Deque<EffectCall> expected = new ArrayDeque<>();
-    private @Nullable Running running;
+    private final Deque<AgreementCheck.Rise> rises = new ArrayDeque<>();
+
+    /** The last reply of the model to each operation that it does not explain. */
+    private final Map<Long, Bytes> otherReplies = new HashMap<>();
+
+    /** The model is the last one. */
+    private final List<Running> running = new ArrayList<>();
+
     private int commands;
     private long index;
 
-    private record Running(ReplicatedState state, Standalone driver) {}
+    private record Running(ReplicatedState state, Standalone driver, int versionMax) {}
 
-    ReplayedMachine(Machines<?> machines, AgreementCheck agreement, EffectsCheck effects) {
+    ReplayedMachine(Machines<?> machines, Optional<Rollout> rollout, AgreementCheck agreement, EffectsCheck effects) {
         this.machines = machines;
+        this.rollout = rollout;
         this.agreement = agreement;
         this.effects = effects;
     }
@@ -45,29 +65,115 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
     @Override
     public Integer initial() {
         close();
-        ReplicatedState state = machines.factory().apply(() -> TemporaryFiles.create(files.newPath()));
-        running = new Running(state, new Standalone(state, new RecordedEffects()));
-        running.driver().open(files::newPath);
+        if (rollout.isEmpty()) {
+            start(machines.factory().apply(() -> TemporaryFiles.create(files.newPath())), Integer.MAX_VALUE);
+        } else {
+            Comparison both = new Comparison();
+            Build old = rollout.get().old();
+            start(new RecordingMachine(old.machines().get(), "the old build alone", both), old.version());
+            start(
+                    new RecordingMachine(rollout.get().next().machines().get(), "the new build alone", both),
+                    Integer.MAX_VALUE);
+        }
+        rises.clear();
+        rises.addAll(agreement.rises());
         commands = 0;
         index = 0;
         return commands;
     }
 
+    private void start(ReplicatedState state, int versionMax) {
+        Standalone driver = new Standalone(state, new RecordedEffects());
+        running.add(new Running(state, driver, versionMax));
+        driver.open(files::newPath);
+    }
+
+    /** Takes the next version that the group had before the command at this place. Returns false if there is none. */
+    boolean raisesVersion(int place) {
+        if (rises.isEmpty() || rises.getFirst().place() > place) {
+            return false;
+        }
+        AgreementCheck.Rise rise = rises.removeFirst();
+        for (Running each : List.copyOf(running)) {
+            if (rise.version() > each.versionMax()) {
+                running.remove(each);
+                each.driver().close();
+            } else {
+                raise(each, rise.version());
+            }
+        }
+        return true;
+    }
+
+    private void raise(Running on, int version) {
+        expected.clear();
+        try {
+            on.driver().raise(version);
+        } catch (RuntimeException e) {
+            // The replicas have met the same exception, and have continued.
+        }
+        on.driver().entryApplied();
+    }
+
     @Override
     public Step<Integer> step(Integer state, Operation operation) {
-        if (running == null || state != commands) {
+        if (running.isEmpty() || state != commands) {
             throw new IllegalStateException("the state machine cannot go back");
         }
-        if (operation.kind() == Operation.Kind.COMMAND) {
-            Bytes reply = apply(running.state(), operation);
-            running.driver().entryApplied();
-            return Step.of(++commands, reply);
+        boolean isCommand = operation.kind() == Operation.Kind.COMMAND;
+        List<Bytes> replies = new ArrayList<>();
+        running.forEach(each -> replies.add(isCommand ? applyEntry(each, operation) : query(each, operation)));
+        Bytes own = replies.get(replies.size() - 1);
+        Optional<Bytes> fitting = (isCommand ? List.of(own) : replies)
+                .stream().filter(reply -> explains(operation, reply)).findFirst();
+        if (fitting.isEmpty()) {
+            otherReplies.put(operation.id(), own);
         }
+        return Step.of(isCommand ? ++commands : state, fitting.orElse(own));
+    }
+
+    /** A new build may word a rejection differently. */
+    @Override
+    public boolean explains(Operation operation, Bytes modelReply) {
+        return operation.reply().equals(modelReply)
+                || (rollout.isPresent() && operation.isRejected() && isRejection(modelReply));
+    }
+
+    private static boolean isRejection(Bytes reply) {
+        return reply.toUtf8()
+                .startsWith(
+                        History.rejection(new ConsensusException.Rejected("")).toUtf8());
+    }
+
+    /** Returns lines with the request and both replies in full, if the model has given another reply than the group. */
+    String describeReplies(Operation operation) {
+        Bytes own = otherReplies.get(operation.id());
+        if (own == null || operation.outcome() != Operation.Outcome.OK) {
+            return "";
+        }
+        Decoding decoding = Decoding.of(running.get(running.size() - 1).state());
+        String request = operation.kind() == Operation.Kind.COMMAND
+                ? "applies " + decoding.command(operation.asked())
+                : "is asked " + decoding.query(operation.asked());
+        Function<Bytes, List<String>> lines =
+                reply -> List.of(request, "replies " + (isRejection(reply) ? Decoding.NONE : decoding).reply(reply));
+        return new Outcomes.Source("the group", decoding).describe(lines.apply(operation.reply()))
+                + new Outcomes.Source(rollout.isPresent() ? "the new build alone" : "the state machine alone", decoding)
+                        .describe(lines.apply(own));
+    }
+
+    private Bytes query(Running on, Operation operation) {
         try {
-            return Step.of(state, running.driver().query(operation.asked(), index));
+            return on.driver().query(operation.asked(), index);
         } catch (Exception e) {
-            return Step.of(state, History.rejection(ConsensusException.Rejected.by(e)));
+            return History.rejection(ConsensusException.Rejected.by(e));
         }
+    }
+
+    private Bytes applyEntry(Running on, Operation operation) {
+        Bytes reply = apply(on.state(), operation);
+        on.driver().entryApplied();
+        return reply;
     }
 
     private Bytes apply(ReplicatedState state, Operation operation) {
@@ -96,11 +202,29 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
     @Override
     public void close() {
         try (files) {
-            if (running != null) {
-                running.driver().close();
-            }
+            running.forEach(each -> each.driver().close());
         } finally {
-            running = null;
+            running.clear();
+        }
+    }
+
+    /** Throws {@link AssertionError} from the call in which two builds differ. */
+    private static final class Comparison implements RecordingMachine.Listener {
+        private final Outcomes outcomes = new Outcomes(this::failed);
+
+        @Override
+        public void ended(Outcomes.Source source, Call call) {
+            outcomes.add(source, call);
+        }
+
+        @Override
+        public boolean reaches(int version) {
+            return outcomes.reaches(version);
+        }
+
+        @Override
+        public void failed(AssertionError error) {
+            throw error;
         }
     }
 
@@ -108,24 +232,29 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
     private final class RecordedEffects implements Effects {
         @Override
         public void emit(Bytes event) {
-            next();
+            next(EffectCall.Emit.class);
         }
 
         @Override
         public void schedule(String name, long atMillis, Bytes command) {
-            next();
+            next(EffectCall.Schedule.class);
         }
 
         @Override
         public boolean cancel(String name) {
-            return next();
+            return next(EffectCall.Cancel.class);
         }
 
         @Override
         public void digest(Bytes change) {}
 
-        private boolean next() {
-            EffectCall call = expected.poll();
+        /** Another build may have made the calls of different kinds in another order. */
+        private boolean next(Class<? extends EffectCall> kind) {
+            EffectCall call = expected.stream()
+                    .filter(made -> kind.isInstance(made) || made instanceof EffectCall.Refused)
+                    .findFirst()
+                    .orElse(null);
+            expected.remove(call);
             if (call instanceof EffectCall.Refused refused) {
                 throw refused.thrown();
             }

@@ -50,7 +50,6 @@ public final class StateDisks {
     private final Simulation simulation;
     private final Application application;
     private final Verdict verdict;
-    private final Machines<?> machines;
     private final RandomGenerator random;
     private final boolean fails;
     private final int restartAfter;
@@ -70,15 +69,14 @@ public final class StateDisks {
         this.simulation = simulation;
         this.application = application;
         this.verdict = verdict;
-        this.machines = machines;
         this.random = random;
         fails = mayFailWrites && machines.hasFiles() && random.nextBoolean();
         restartAfter = 1 + random.nextInt(COMMANDS_BEFORE_RESTART_MAX);
     }
 
     /** Returns the disk of the process that starts now. */
-    public Disk start(SimulatedNode node, String group) {
-        Disk disk = new Disk(node, group);
+    public Disk start(SimulatedNode node, String group, Machines<?> ofBuild) {
+        Disk disk = new Disk(node, group, ofBuild);
         disks.put(node.peer(), disk);
         return disk;
     }
@@ -133,6 +131,7 @@ public final class StateDisks {
     public final class Disk {
         private final SimulatedNode node;
         private final String group;
+        private final Machines<?> machines;
         private final int incarnation;
         private final Map<String, Path> directories = new TreeMap<>();
         private Runnable onFailure = () -> {};
@@ -143,7 +142,8 @@ public final class StateDisks {
         private long failedIn;
         private int commands;
 
-        private Disk(SimulatedNode node, String group) {
+        private Disk(SimulatedNode node, String group, Machines<?> machines) {
+            this.machines = machines;
             this.node = node;
             this.group = group;
             incarnation = node.incarnations();
@@ -169,6 +169,11 @@ public final class StateDisks {
 
         public void onFailure(Runnable action) {
             onFailure = action;
+        }
+
+        /** Returns whether the trial has let this disk fail. */
+        public boolean hasFailed() {
+            return hasFailed;
         }
 
         /** The replica has taken or restored a snapshot. */

@@ -34,6 +34,7 @@ import io.consenso.testkit.trial.internal.check.VersionCheck;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.StateDisks;
 import io.consenso.testkit.trial.internal.load.Load;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -64,7 +66,9 @@ final class Group<S extends ReplicatedState> {
     private final Consumer<AssertionError> finding;
     private final AgreementCheck agreement;
     private final Machines<S> kind;
-    private final CheckedMachine.Checks<S> checks;
+    private final Optional<Rollout> rollout;
+    private final GroupMachines<S> builds;
+    private final EffectsCheck effects;
     private final StateDisks disks;
     private final Divergences divergences;
     private final VersionCheck versions;
@@ -74,7 +78,7 @@ final class Group<S extends ReplicatedState> {
     private final SimulatedCluster<ReplicatedState> cluster;
 
     /** The machines of the replicas that are running. */
-    private final Map<PeerId, CheckedMachine<S>> machines = new HashMap<>();
+    private final Map<PeerId, CheckedMachine<?>> machines = new HashMap<>();
 
     private @Nullable Faults faults;
     private UnaryOperator<EngineFactory<?>> watcher = UnaryOperator.identity();
@@ -99,13 +103,10 @@ final class Group<S extends ReplicatedState> {
         simulation = nodes.simulation();
         application = nodes.application();
         finding = nodes.verdict()::found;
-        agreement = new AgreementCheck(finding);
-        checks = new CheckedMachine.Checks<>(
-                agreement,
-                new EffectsCheck(history, finding),
-                plan.machine()::checkAndDigest,
-                environment.state(),
-                application);
+        rollout = nodes.rollout();
+        builds = new GroupMachines<>(plan.machine(), kind, nodes);
+        agreement = new AgreementCheck(finding, rollout.isEmpty());
+        effects = new EffectsCheck(history, finding, rollout.isEmpty());
         divergences = new Divergences(finding);
         versions = new VersionCheck(finding);
         counted = new CountedStorages(what -> finding.accept(new AssertionError("one storage: " + what)));
@@ -170,7 +171,7 @@ final class Group<S extends ReplicatedState> {
     }
 
     EffectsCheck effects() {
-        return checks.effects();
+        return effects;
     }
 
     Costs costs() {
@@ -185,7 +186,11 @@ final class Group<S extends ReplicatedState> {
         return divergences;
     }
 
-    CheckedMachine<S> machine(PeerId peer) {
+    void checkAtEnd(PeerId peer) {
+        builds.checkAtEnd(peer);
+    }
+
+    CheckedMachine<?> machine(PeerId peer) {
         return Objects.requireNonNull(machines.get(peer), "a machine that has not started");
     }
 
@@ -195,8 +200,7 @@ final class Group<S extends ReplicatedState> {
 
     /** Returns the version that a replica supports if it starts now. */
     private int version(PeerId peer) {
-        boolean isOld = cluster().setup(peer).kind() == MemberSetup.Kind.OLDER_BUILD;
-        return VersionCheck.at(simulation.now(), isOld ? setup(peer) : 0);
+        return builds.version(peer, cluster().setup(peer));
     }
 
     private <M> EngineObserver<M> observer() {
@@ -228,11 +232,14 @@ final class Group<S extends ReplicatedState> {
     }
 
     private ReplicatedState newMachine(PeerId peer) {
-        StateDisks.Disk disk = disks.start(cluster.node(peer), cluster.name());
-        S state = kind.factory().apply(disk::ownDirectory);
-        disk.onFailure(() -> plan.machine().onDiskFailure().accept(state));
-        CheckedMachine<S> machine = new CheckedMachine<>(
-                peer, state, checks, disk, version -> versions.raised(peer, version, membersWithCommands(peer)));
+        GroupMachines.Started started = builds.start(
+                peer, cluster.setup(peer), ofBuild -> disks.start(cluster.node(peer), cluster.name(), ofBuild));
+        CheckedMachine.Checks<ReplicatedState> checks = new CheckedMachine.Checks<>(
+                agreement, effects, state -> started.digest().getAsLong(), environment.state(), application);
+        CheckedMachine<?> machine = new CheckedMachine<>(peer, started.state(), checks, started.disk(), version -> {
+            rollout.ifPresent(upgrade -> upgrade.reached(version));
+            versions.raised(peer, version, membersWithCommands(peer));
+        });
         versions.started(peer, version(peer));
         machines.put(peer, machine);
         return machine.asReplicated();
@@ -250,7 +257,7 @@ final class Group<S extends ReplicatedState> {
 
     /**
      * Returns whether a replica may halt: its disk has failed or is damaged, it could not hand over a task, it has an
-     * old build and no vote, or the trial has corrupted it.
+     * old build and no vote or has gone back too late, or the trial has corrupted it.
      */
     private boolean mayHalt(PeerId peer, Throwable cause) {
         if (divergences.isCorrupted(peer)) {
@@ -266,7 +273,7 @@ final class Group<S extends ReplicatedState> {
         if (isTooOld && cluster.setup(peer).kind() == MemberSetup.Kind.OLDER_BUILD) {
             return true;
         }
-        if (isTooOld && isWithoutVote(peer)) {
+        if (isTooOld && (builds.hasMetNewVersion(peer, cause) || isWithoutVote(peer))) {
             simulation.after(OPERATOR_INTERVAL, () -> restart(peer));
             return true;
         }
@@ -319,8 +326,9 @@ final class Group<S extends ReplicatedState> {
             if (cause instanceof AssertionError violation) {
                 finding.accept(violation);
             } else if (!mayHalt(peer, cause)) {
-                finding.accept(
-                        new AssertionError(peer + " of the group " + cluster.name() + " halted: " + cause, cause));
+                finding.accept(new AssertionError(
+                        peer + " of the group " + cluster.name() + " halted: " + cause + builds.lastFailure(peer),
+                        cause));
             }
         }
     }

@@ -11,10 +11,12 @@ import io.consenso.testkit.faults.FaultKind;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Workload;
 import io.consenso.testkit.trial.internal.check.Costs;
 import io.consenso.testkit.trial.internal.check.HistoryCheck;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.load.Clients;
 import io.consenso.testkit.trial.internal.load.Load;
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
 final class GroupChecks<S extends ReplicatedState> {
     private final TrialPlan<S> plan;
     private final Machines<S> machines;
+    private final Optional<Rollout> rollout;
     private final Simulation simulation;
     private final Verdict verdict;
     private final Environment environment;
@@ -59,8 +62,10 @@ final class GroupChecks<S extends ReplicatedState> {
         group = new Group<>(plan, machines, nodes, environment, load, history, newCluster);
         costs = group.costs();
         cluster = group.cluster();
-        clients =
-                new Clients(cluster, history, plan.workload(), environment, load, nodes.application(), nodes.remote());
+        rollout = nodes.rollout();
+        Workload workload = rollout.map(upgrade -> upgrade.workload(plan.workload(), group.agreement()::version))
+                .orElse(plan.workload());
+        clients = new Clients(cluster, history, workload, environment, load, nodes.application(), nodes.remote());
     }
 
     Machines<S> machines() {
@@ -208,6 +213,13 @@ final class GroupChecks<S extends ReplicatedState> {
                 "the group does not reach version " + expected + " of the library");
     }
 
+    /** The state machines are told this version of the application. */
+    void reachesVersion(int expected) {
+        require(
+                verdict.passUntil(() -> group.agreement().version() >= expected, timeoutsToCatchUp(150)),
+                "the group does not reach version " + expected + " of the application");
+    }
+
     /** All replicas run and have applied the same commands. */
     void converges() {
         cluster.awaitConverged(timeToCatchUp());
@@ -225,8 +237,7 @@ final class GroupChecks<S extends ReplicatedState> {
                     applied == group.agreement().size(),
                     peer + " holds " + applied + " of " + group.agreement().size() + " commands");
         }
-        cluster.peersWithData()
-                .forEach(peer -> plan.machine().checkAtEnd(group.machine(peer).machine()));
+        cluster.peersWithData().forEach(group::checkAtEnd);
     }
 
     /**
@@ -256,7 +267,7 @@ final class GroupChecks<S extends ReplicatedState> {
     void requireRightHistory() {
         HistoryCheck check = new HistoryCheck(history, group.agreement());
         check.requireExactlyOnce();
-        plan.machine().requireLinearizable(check, machines, group.effects());
+        plan.machine().requireLinearizable(check, machines, rollout, group.effects());
     }
 
     void require(boolean condition, String what) {

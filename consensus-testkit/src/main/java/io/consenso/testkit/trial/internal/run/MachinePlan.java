@@ -7,6 +7,7 @@ import io.consenso.testkit.history.Model;
 import io.consenso.testkit.trial.internal.check.EffectsCheck;
 import io.consenso.testkit.trial.internal.check.HistoryCheck;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,11 +58,11 @@ public record MachinePlan<S extends ReplicatedState>(
     }
 
     /** Checks a history against the specification, if there is one. */
-    void requireLinearizable(HistoryCheck history, Machines<?> drawn, EffectsCheck effects) {
+    void requireLinearizable(HistoryCheck history, Machines<?> drawn, Optional<Rollout> rollout, EffectsCheck effects) {
         if (checksLinearizability) {
             model.ifPresentOrElse(
                     maker -> history.requireLinearizable(maker.get()),
-                    () -> history.requireLinearizable(drawn, effects));
+                    () -> history.requireLinearizable(drawn, rollout, effects));
         }
     }
 

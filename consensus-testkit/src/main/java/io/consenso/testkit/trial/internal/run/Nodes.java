@@ -5,6 +5,7 @@ package io.consenso.testkit.trial.internal.run;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.LibraryVersions;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.load.RemoteClient;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  *
  * @param groups the number of groups on each node
  * @param mayFailWrites whether the faults of the trial include failed writes
+ * @param rollout empty if the trial has only one build
  */
 record Nodes(
         Simulation simulation,
@@ -22,4 +24,5 @@ record Nodes(
         Verdict verdict,
         Application application,
         LibraryVersions library,
+        Optional<Rollout> rollout,
         Optional<RemoteClient> remote) {}

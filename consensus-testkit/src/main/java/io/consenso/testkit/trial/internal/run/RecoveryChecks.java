@@ -12,6 +12,7 @@ import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.check.SnapshotSize;
 import io.consenso.testkit.trial.internal.check.Traffic;
 import io.consenso.testkit.trial.internal.environment.Environment;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,27 @@ final class RecoveryChecks<S extends ReplicatedState> {
             group.requireNone(group.costs().excessInstallations());
         }
         return settledAt;
+    }
+
+    /** Completes an upgrade. When the groups have the new version, all nodes crash and apply their logs again. */
+    void servesAfterTheUpgrade(Rollout rollout) {
+        for (int i = first.group().agreement().size(); i < Rollout.OLD_COMMANDS; i++) {
+            first.serves(cluster.peersWithData().get(0), false);
+        }
+        awaitAllMembers();
+        while (rollout.step()) {
+            servesAfterRestarts();
+        }
+        groups.forEach(group -> group.reachesVersion(rollout.next().version()));
+        verdict.pass(first.timeouts(2));
+        rollout.restartAll();
+        servesAfterRestarts();
+    }
+
+    private void servesAfterRestarts() {
+        groups.forEach(GroupChecks::electsALeader);
+        groups.forEach(GroupChecks::serves);
+        awaitAllMembers();
     }
 
     /** Waits until the replicas have repaired the damage that needs no operator. */

@@ -24,6 +24,7 @@ import io.consenso.testkit.trial.internal.environment.Application;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.LibraryVersions;
 import io.consenso.testkit.trial.internal.environment.Machines;
+import io.consenso.testkit.trial.internal.environment.Rollout;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import io.consenso.testkit.trial.internal.load.Load;
 import io.consenso.testkit.trial.internal.load.LocalScans;
@@ -135,6 +136,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 verdict,
                 new Application(simulation, verdict::found),
                 new LibraryVersions(simulation, environment),
+                plan.upgrade().map(builds -> new Rollout(simulation, builds.old(), builds.next(), machines)),
                 hasRemote ? Optional.of(new RemoteClient(simulation, environment.options())) : Optional.empty());
     }
 
@@ -211,6 +213,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         long settledAt = recovery.serves();
         recovery.servesWithoutItsLeader(settledAt);
         recovery.servesThoughADiskHangs();
+        nodes.rollout().ifPresent(recovery::servesAfterTheUpgrade);
         groups.forEach(GroupChecks::servesRemotely);
         groups.forEach(group -> group.reachesLibraryVersion(nodes.library().expected()));
         clientsStop();
@@ -242,6 +245,9 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         }
         groups.forEach(group -> group.group().suffers(faults));
         nodes.library().start(clusters, plan.faultyFor());
+        nodes.rollout()
+                .ifPresent(rollout ->
+                        rollout.start(clusters, plan.faultyFor(), first.group().agreement()::size));
         nodes.remote()
                 .ifPresent(remote ->
                         remote.injectFaults(cluster.peers(), plan.faultyFor().toNanos()));
@@ -299,6 +305,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     private void mend() {
         faults().stopAndMend();
         nodes.application().calm();
+        nodes.rollout().ifPresent(Rollout::pause);
         first.clients().endOverload();
         simulation.network().options(environment.linksAtRest());
         for (GroupChecks<S> group : groups) {
@@ -328,6 +335,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 + (changesMembers ? 0 : faults().replacements())
                 + autopilot.map(AutopilotChecks::causesOfElections).orElse(0L)
                 + nodes.library().upgrades()
+                + nodes.rollout().map(Rollout::restarts).orElse(0L)
                 + nodes.application().timesOutOfThreads()
                 + faults().injected().values().stream()
                         .mapToLong(count -> count)
@@ -407,6 +415,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         Map<String, Long> effects = new TreeMap<>(nodes.application().effects());
         effects.putAll(first.clients().effects());
         effects.putAll(faults().effects());
+        nodes.rollout().ifPresent(rollout -> effects.putAll(rollout.effects()));
         autopilot.ifPresent(checks -> effects.putAll(checks.effects()));
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()

@@ -11,6 +11,7 @@ import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -24,6 +25,7 @@ import java.util.random.RandomGenerator;
 public record TrialPlan<S extends ReplicatedState>(
         EnginePlan engine,
         MachinePlan<S> machine,
+        Optional<UpgradePlan> upgrade,
         ClusterPlan cluster,
         List<Integer> clients,
         Workload workload,

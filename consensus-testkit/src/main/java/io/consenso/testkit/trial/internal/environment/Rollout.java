@@ -1,0 +1,204 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.testkit.trial.internal.environment;
+
+import io.consenso.PeerId;
+import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.simulation.Simulation;
+import io.consenso.testkit.trial.Workload;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Takes the nodes of a run from an old build of the application to a new one, while the faults last. Each change of a
+ * build is a crash, so that the next process applies the log again. A third of the runs restart all nodes at once, a
+ * third one by one, and a third also go back with some nodes first.
+ *
+ * <p>The first step waits until the old build has applied some commands, because faults can keep a group from starting.
+ * The run takes the steps that are left after the faults.
+ */
+public final class Rollout {
+    /** How many commands the old build applies before the first step. */
+    public static final int OLD_COMMANDS = 20;
+
+    private final Simulation simulation;
+    private final Build old;
+    private final Build next;
+    private final Machines<?> oldMachines;
+    private final RandomGenerator random;
+    private final Set<PeerId> upgraded = new HashSet<>();
+    private final Map<String, Long> effects = new TreeMap<>();
+    private List<? extends SimulatedCluster<?>> groups = List.of();
+    private final Deque<Runnable> steps = new ArrayDeque<>();
+    private int nodes;
+    private boolean isPaused;
+    private boolean hasRisen;
+    private long restarts;
+
+    /** Throws {@link IllegalArgumentException} if only one of the builds has effects. */
+    public Rollout(Simulation simulation, Build old, Build next, Machines<?> newMachines) {
+        this.simulation = simulation;
+        this.old = old;
+        this.next = next;
+        oldMachines = Machines.of(directory -> old.machines().get());
+        random = simulation.random("rollout");
+        if (oldMachines.hasEffects() != newMachines.hasEffects()) {
+            throw new IllegalArgumentException(
+                    "the builds must be both an EffectSource, as every TypedStateMachine is, or neither");
+        }
+    }
+
+    public Build old() {
+        return old;
+    }
+
+    public Build next() {
+        return next;
+    }
+
+    public Machines<?> oldMachines() {
+        return oldMachines;
+    }
+
+    /**
+     * Spreads the steps for the nodes of these groups over this time.
+     *
+     * @param commands returns how many commands the group with the load has applied
+     */
+    public void start(List<? extends SimulatedCluster<?>> all, Duration within, IntSupplier commands) {
+        groups = all;
+        List<SimulatedNode> order = new ArrayList<>(groups.get(0).nodes());
+        nodes = order.size();
+        for (int i = 1; i < nodes; i++) {
+            Collections.swap(order, i, random.nextInt(i + 1));
+        }
+        steps.addAll(drawSteps(order));
+        stepLater(within.dividedBy(Math.max(nodes, steps.size()) + 1L), commands);
+    }
+
+    private void stepLater(Duration mean, IntSupplier commands) {
+        simulation.after(Duration.ofNanos(1 + (long) (mean.toNanos() * (0.5 + random.nextDouble()))), () -> {
+            if (!isPaused && (commands.getAsInt() < OLD_COMMANDS || step())) {
+                stepLater(mean, commands);
+            }
+        });
+    }
+
+    /** Leaves the remaining steps to the caller. */
+    public void pause() {
+        isPaused = true;
+    }
+
+    /** Takes the next step. Returns false if there is none. */
+    public boolean step() {
+        Runnable step = steps.poll();
+        if (step != null) {
+            step.run();
+        }
+        return step != null;
+    }
+
+    private List<Runnable> drawSteps(List<SimulatedNode> order) {
+        int kind = random.nextInt(3);
+        if (kind == 0) {
+            return List.of(() -> upgrade(order, "upgrades of all nodes at once"));
+        }
+        List<Runnable> upgrades = new ArrayList<>();
+        order.forEach(node -> upgrades.add(() -> upgrade(List.of(node), "upgrades of one node")));
+        List<Runnable> drawn = new ArrayList<>();
+        // The last upgrade lets the version rise.
+        int mayGoBack = next.version() > old.version() ? nodes - 1 : nodes;
+        if (kind == 1 && mayGoBack > 0) {
+            int count = 1 + random.nextInt(mayGoBack);
+            drawn.addAll(upgrades.subList(0, count));
+            order.subList(0, count).forEach(node -> drawn.add(() -> goBack(node)));
+        }
+        drawn.addAll(upgrades);
+        return drawn;
+    }
+
+    private void upgrade(List<SimulatedNode> some, String effect) {
+        some.forEach(node -> upgraded.add(node.peer()));
+        restart(some, "new", effect);
+    }
+
+    private void goBack(SimulatedNode node) {
+        if (!hasRisen()) {
+            upgraded.remove(node.peer());
+            restart(List.of(node), "old", "returns to the old build");
+        }
+    }
+
+    /** Crashes and restarts all nodes, which have the new build. */
+    public void restartAll() {
+        restart(groups.get(0).nodes(), "new", "restarts of all upgraded nodes");
+    }
+
+    private void restart(List<SimulatedNode> some, String build, String effect) {
+        List<SimulatedNode> up = some.stream().filter(SimulatedNode::isUp).toList();
+        up.forEach(node -> simulation.note(node.peer() + " is restarted with the " + build + " build"));
+        up.forEach(SimulatedNode::crash);
+        up.forEach(SimulatedNode::restart);
+        restarts += up.size();
+        effects.merge(effect, 1L, Long::sum);
+    }
+
+    /**
+     * Returns whether a process that starts now has the new build. A group can rise without a node that it has removed.
+     */
+    public boolean startsNew(PeerId peer) {
+        return upgraded.contains(peer) || hasRisen();
+    }
+
+    /** A replica has met this version in its log. */
+    public void reached(int version) {
+        hasRisen |= version > old.version();
+    }
+
+    private boolean hasRisen() {
+        groups.forEach(group -> group.peers()
+                .forEach(peer -> group.replica(peer)
+                        .ifPresent(replica -> reached(replica.status().version().application()))));
+        return hasRisen;
+    }
+
+    /** Returns the requests of a group. The clients change to the new build together with the nodes. */
+    public Workload workload(Workload standard, IntSupplier versionOfGroup) {
+        return (drawn, client) -> {
+            boolean isNew = drawn.nextInt(nodes) < upgraded.size();
+            int version = versionOfGroup.getAsInt();
+            if (isNew && sendsNewRequest(next, version, drawn)) {
+                return next.newRequests().orElseThrow().next(drawn, client);
+            }
+            if (isNew && next.workload().isPresent()) {
+                return next.workload().get().next(drawn, client);
+            }
+            Optional<Workload> ofOld = sendsNewRequest(old, version, drawn) ? old.newRequests() : old.workload();
+            return ofOld.orElse(standard).next(drawn, client);
+        };
+    }
+
+    private static boolean sendsNewRequest(Build build, int versionOfGroup, RandomGenerator drawn) {
+        return build.newRequests().isPresent() && versionOfGroup >= build.version() && drawn.nextBoolean();
+    }
+
+    public long restarts() {
+        return restarts;
+    }
+
+    public Map<String, Long> effects() {
+        return effects;
+    }
+}
