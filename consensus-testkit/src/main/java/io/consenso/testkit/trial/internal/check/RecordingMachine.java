@@ -35,6 +35,9 @@ public final class RecordingMachine implements StateMachine {
     public interface Listener {
         void ended(Outcomes.Source source, Call call);
 
+        /** A version has taken effect with events or timers. A replica that restores a snapshot skips some or all. */
+        default void rose(Outcomes.Source source, Call call) {}
+
         /** The state machine is told a version. Returns whether it is the first one of its group. */
         boolean reaches(int version);
 
@@ -132,11 +135,11 @@ public final class RecordingMachine implements StateMachine {
             }
             throw t;
         }
-        // A replica that restores a snapshot makes this call without its effects, so only a call with some is reported.
         if (effects != null && effects.hasEventsOrTimers()) {
             Outcome all = effects.with(Bytes.EMPTY);
             Outcome unwritten = new Outcome(all.reply(), "", all.events(), all.timers(), Optional.empty());
-            ended(new Call("the rise to version " + raised, Optional.empty(), unwritten));
+            effects.clear();
+            listener.rose(source, new Call("the rise to version " + raised, Optional.empty(), unwritten));
         }
     }
 

@@ -341,6 +341,11 @@ public final class SoleReplica implements AutoCloseable {
             }
         }
 
+        @Override
+        public void rose(Outcomes.Source source, Call call) {
+            ended(source, call);
+        }
+
         /** Timers fire in the order of their times, and of the calls if those are equal. */
         private void removeFirstTimer() {
             timers.entrySet().stream()
