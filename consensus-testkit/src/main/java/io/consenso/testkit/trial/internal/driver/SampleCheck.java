@@ -100,7 +100,7 @@ public record SampleCheck(
     /** Starts the build at the version of the sample, and lets it make the expected calls. */
     private SoleReplica start(Sample sample, boolean hasSnapshot, List<Entry> log, List<Call> expected)
             throws IOException {
-        SoleReplica replica = new SoleReplica(engine, build.heldAt(sample.version()), THIS_BUILD);
+        SoleReplica replica = new SoleReplica(engine, build.heldAt(sample.version()), THIS_BUILD, 2);
         try {
             sample.stored().writeLog(replica.cluster(), log);
             if (hasSnapshot) {

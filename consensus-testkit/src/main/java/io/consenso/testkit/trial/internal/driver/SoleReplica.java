@@ -60,9 +60,9 @@ public final class SoleReplica implements AutoCloseable {
             .snapshotEvery(UNLIMITED, UNLIMITED, FOR_EVER)
             .build();
 
-    private final Simulation simulation = new Simulation(1);
-    private final Verdict verdict = new Verdict(simulation);
-    private final Outcomes outcomes = new Outcomes(verdict::found);
+    private final Simulation simulation;
+    private final Verdict verdict;
+    private final Outcomes outcomes;
     private final SimulatedCluster<RecordingMachine> cluster;
     private final PeerId peer;
     private final SimulatedNode node;
@@ -79,6 +79,14 @@ public final class SoleReplica implements AutoCloseable {
 
     /** Prepares a replica with an empty disk. The name is that of the build in reports. */
     public SoleReplica(EngineFactory<?> engine, Build build, String name) {
+        this(engine, build, name, 1);
+    }
+
+    /** A replica that continues the data of another one needs another seed, or it draws the same ids for its files. */
+    SoleReplica(EngineFactory<?> engine, Build build, String name, long seed) {
+        simulation = new Simulation(seed);
+        verdict = new Verdict(simulation);
+        outcomes = new Outcomes(verdict::found);
         this.build = build;
         this.name = name;
         cluster = SimulatedCluster.of(simulation, engine, 1, this::newMachine)
