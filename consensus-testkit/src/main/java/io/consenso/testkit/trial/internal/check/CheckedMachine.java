@@ -177,6 +177,7 @@ public final class CheckedMachine<S extends ReplicatedState> {
             }
             version = to;
             raised.accept(to);
+            agreement.raised(applied, to);
             machine.versionRaised(to);
         }
 
