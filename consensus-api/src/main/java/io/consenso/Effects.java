@@ -7,9 +7,9 @@ package io.consenso;
  * are part of the snapshots.
  *
  * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate}, {@code
- * sessionExpired} and {@code historyBegan}. Elsewhere they throw {@link IllegalStateException}, and {@link #digest} does
- * nothing. Past a limit, they throw {@link
- * ConsensusException.Rejected}. The limits are constants, because they must be equal on all replicas.
+ * applyPart}, {@code sessionExpired} and {@code historyBegan}. Elsewhere they throw {@link IllegalStateException}, and
+ * {@link #digest} does nothing. Past a limit, they throw {@link ConsensusException.Rejected}. The limits are constants,
+ * because they must be equal on all replicas.
  */
 public interface Effects {
     /** The maximum length of an event, and of the name and the command of a timer together. */

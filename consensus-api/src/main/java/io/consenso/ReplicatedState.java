@@ -42,7 +42,11 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
      * with {@code ReplicaOptions.version}, and always will. Every replica calls this method at the same position between
      * two commands, so the state machine can change what its commands do from here on. It can also write snapshots in the
      * new format; before, some members could not read them. A replica that starts or restores a snapshot calls it before
-     * {@link #restore}. A group starts with version 1. An exception is logged.
+     * {@link #restore}. A group starts with version 1, and may skip versions.
+     *
+     * <p>Commands wait until it returns, so convert a large state in a {@linkplain MigratingState migration}; the call then
+     * follows its last part. An exception halts the replica before the version takes effect. A corrected build continues
+     * at the same entry.
      */
     default void versionRaised(int version) {}
 
@@ -74,8 +78,9 @@ public sealed interface ReplicatedState permits StateMachine, DecidingStateMachi
     void restore(InputStream in) throws IOException;
 
     /**
-     * Returns this object if it implements the type: {@link DiskState}, {@link ViewableState} or {@link EffectSource}. A
-     * state that wraps another one must offer the features of that one, as {@code ForwardingState} does.
+     * Returns this object if it implements the type: {@link DiskState}, {@link ViewableState}, {@link EffectSource} or
+     * {@link MigratingState}. A state that wraps another one must offer the features of that one, as {@code
+     * ForwardingState} does.
      */
     default <T> Optional<T> feature(Class<T> type) {
         return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();

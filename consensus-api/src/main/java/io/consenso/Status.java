@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param appliedIndex the index of the last entry that the state machine has applied
  * @param snapshotIndex the index of the last entry in the newest snapshot on this replica, 0 if there is none
  * @param membership the members of the group
- * @param version what all members of the group understand, according to the entries that this replica has applied
+ * @param version what all members of the group understand, according to the entries that this replica has applied.
+ *     A version of the application with a {@linkplain MigratingState migration} appears at the end of that
  * @param pending the number of commands and queries on this replica that have no reply yet
  * @param unsyncedBytes the size of the log entries that wait for this replica's disk, in bytes
  * @param framesDropped the number of frames from peers that were dropped since the start, because they were invalid or

@@ -5,10 +5,12 @@ package io.consenso.client;
 import io.consenso.Divergence;
 import io.consenso.ForeignText;
 import io.consenso.Health;
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.MemberReport;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ public final class MemberDetails {
     private final Optional<String> advice;
     private final OptionalInt toleratedFailures;
     private final List<Divergence> divergences;
+    private final Optional<MigrationStatus> migration;
 
     private MemberDetails(MemberReport report) {
         status = new MemberStatus(
@@ -38,6 +41,8 @@ public final class MemberDetails {
         divergences = report.getDivergencesList().stream()
                 .map(DivergenceCodec::decode)
                 .toList();
+        migration =
+                report.hasMigration() ? Optional.of(MigrationCodec.decode(report.getMigration())) : Optional.empty();
     }
 
     static MemberDetails of(MemberReport report) {
@@ -61,6 +66,11 @@ public final class MemberDetails {
     /** Returns {@link io.consenso.runtime.Replica#toleratedFailures}, which only the leader knows. */
     public OptionalInt toleratedFailures() {
         return toleratedFailures;
+    }
+
+    /** Returns {@link io.consenso.runtime.Replica#migration}. */
+    public Optional<MigrationStatus> migration() {
+        return migration;
     }
 
     /** Returns the members that this one knows to differ from the group. */

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
+import io.consenso.MigratingState;
 import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards all calls to another state machine, which keeps its timers, events, views and files. Subclasses override what
- * they change, for example {@link #apply} to measure commands.
+ * Forwards all calls to another state machine, which keeps its timers, events, views, files and migrations. Subclasses
+ * override what they change, for example {@link #apply} to measure commands.
  *
  * <p>The commands of timers also pass through {@link #apply}, as the wrapped state machine has set them and with the session
  * 0. Keep all replicated state in the wrapped state machine: if that is on disk, its snapshots are its files, and
@@ -36,7 +37,7 @@ public abstract class ForwardingState implements StateMachine {
      * disk, and the subclass overrides {@link #snapshot} or {@link #restore}.
      *
      * @throws IllegalArgumentException if the subclass implements {@link DiskState}, or if both implement {@link
-     *     ViewableState}
+     *     ViewableState} or {@link MigratingState}
      */
     protected ForwardingState(StateMachine machine) {
         this.machine = Objects.requireNonNull(machine);
@@ -45,6 +46,9 @@ public abstract class ForwardingState implements StateMachine {
         } else if (this instanceof ViewableState
                 && machine.feature(ViewableState.class).isPresent()) {
             throw hiding(ViewableState.class, "views");
+        } else if (this instanceof MigratingState
+                && machine.feature(MigratingState.class).isPresent()) {
+            throw hiding(MigratingState.class, "migrations");
         }
         // Not refused, because a wrapper may only measure these calls, or read the streams of an earlier version.
         if ((overrides("snapshot") || overrides("restore", InputStream.class))

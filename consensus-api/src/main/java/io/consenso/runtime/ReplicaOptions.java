@@ -395,7 +395,7 @@ public final class ReplicaOptions {
         /**
          * Sets the newest version of Consenso's own formats that this replica accepts. While one member is held at 1,
          * the group uses no newer format, and every member can return to a build that supports only version 1. The
-         * replica does not start if its group already has a higher version. Default: the newest of this build, 3.
+         * replica does not start if its group already has a higher version. Default: the newest of this build, 4.
          */
         public Builder libraryVersion(int newest) {
             libraryVersion = newest;

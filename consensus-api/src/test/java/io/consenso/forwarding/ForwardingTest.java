@@ -15,6 +15,7 @@ import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.Effects;
+import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.SimpleStateMachine;
 import io.consenso.StateMachine;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -153,6 +155,36 @@ class ForwardingTest {
                 .hasMessageContaining("must not implement ViewableState");
         assertThat(new WithViews(recorder(StateMachine.class)).feature(ViewableState.class))
                 .containsInstanceOf(WithViews.class);
+    }
+
+    @Test
+    void aWrapperPassesMigrationsOnAndMustNotHideThem() {
+        abstract class Migrating extends ForwardingState implements MigratingState {
+            Migrating(StateMachine machine) {
+                super(machine);
+            }
+
+            @Override
+            public Set<Integer> migrationVersions() {
+                return Set.of();
+            }
+
+            @Override
+            public Part planPart(int version, int rowsMax) {
+                return new Part(Bytes.EMPTY, 0, 0);
+            }
+
+            @Override
+            public void applyPart(int version, Bytes changes) {}
+        }
+        MigratingState wrapped = recorder(MigratingState.class);
+        StateMachine machine = machineWith(MigratingState.class, wrapped);
+
+        assertThat(new ForwardingState(machine) {}.feature(MigratingState.class))
+                .containsSame(wrapped);
+        assertThatThrownBy(() -> new Migrating(machine) {})
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must not implement MigratingState");
     }
 
     @Test

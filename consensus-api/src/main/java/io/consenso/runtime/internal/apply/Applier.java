@@ -63,6 +63,7 @@ final class Applier {
     private final RunningDigest digest;
     private final @Nullable CommandEffects effects;
     private final @Nullable DiskState disk;
+    private final Migrations migrations;
 
     /** The version of the group at the applied position. */
     private volatile Version version = Version.FIRST;
@@ -99,6 +100,7 @@ final class Applier {
         effects = features.effects();
         calls = new MachineCalls(context, replication, digest, effects);
         disk = machine.feature(DiskState.class).orElse(null);
+        migrations = features.migrations();
         preparation = replication.newPreparation(sessions, context.options());
     }
 
@@ -114,6 +116,7 @@ final class Applier {
     void restore(SnapshotHeader header, long index) {
         replication.requireSame(header.getStyle(), "the snapshot at " + index);
         raise(EntryCodec.fromProto(header.getVersion()), index);
+        migrations.restore(header, version, index);
         changedAt = header.getChangedAt();
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
@@ -143,7 +146,7 @@ final class Applier {
             effects.beginEntry(entry.index());
         }
         if (batch.version().isPresent()) {
-            applyVersionAndIdentity(batch, entry.index());
+            applyVersionAndIdentity(batch, entry);
         }
         // An upgrade must not end sessions, so only commands advance the log time.
         long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
@@ -220,7 +223,8 @@ final class Applier {
         return identity;
     }
 
-    private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
+    private void applyVersionAndIdentity(EntryCodec.Batch batch, Entry entry) throws MalformedFrameException {
+        long atIndex = entry.index();
         // The id of a new group does not outdate an update that its primary has already computed.
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
@@ -232,6 +236,7 @@ final class Applier {
             digest.begin();
         }
         raise(batch.version().orElseThrow(), atIndex);
+        migrations.apply(entry, version);
         batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
         wake.run();
     }
@@ -266,18 +271,6 @@ final class Applier {
                     context.name(),
                     version.library(),
                     atIndex);
-        }
-        if (version.application() > before.application()) {
-            LOG.info(
-                    "{}: the group has version {} of the application from entry {} on",
-                    context.name(),
-                    version.application(),
-                    atIndex);
-            try {
-                machine.versionRaised(version.application());
-            } catch (Exception e) {
-                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), atIndex, e);
-            }
         }
     }
 
@@ -444,6 +437,7 @@ final class Applier {
         if (identity.groupId() != 0) {
             header.setIdentity(IdentityCodec.encode(identity));
         }
+        migrations.capture(header);
         digest.capture().ifPresent(header::setDigest);
         if (effects != null) {
             effects.capture(header);

@@ -23,6 +23,7 @@ import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.MigrationPart;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
@@ -156,7 +157,7 @@ public final class ApplyLane {
         return replication;
     }
 
-    /** Returns the version of the group at the applied position. Any thread. */
+    /** Returns the logged version of the group at the applied position; see {@link Migrations}. Any thread. */
     public Version version() {
         return applier.version();
     }
@@ -226,6 +227,30 @@ public final class ApplyLane {
             toExecute = Optional.of(new Waiting(atIndex, work, whenExecuted));
             executeIfDue();
         });
+    }
+
+    /**
+     * Plans the next part of the migration. The result is empty if the state cannot be read now. Wakes the loop when the
+     * future is done. Any thread.
+     */
+    public CompletableFuture<Optional<MigrationPart>> planPart() {
+        CompletableFuture<Optional<MigrationPart>> planned = new CompletableFuture<>();
+        tasks.submit(tasks.timed(() -> plan(planned)), true);
+        return planned;
+    }
+
+    private void plan(CompletableFuture<Optional<MigrationPart>> planned) {
+        Migrations migrations = features.migrations();
+        try {
+            boolean isReady = !isEnding() && !isPaused && !installation.isWaiting() && migrations.isDue();
+            planned.complete(isReady ? Optional.of(migrations.plan(position.index())) : Optional.empty());
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+            // The state has not changed. If the leader halted, each next one would.
+            planned.completeExceptionally(e);
+        } catch (Throwable t) {
+            fail(t);
+        }
+        events.wake();
     }
 
     /** Captures a snapshot, as soon as at least one entry is applied. Any thread. */
@@ -320,6 +345,9 @@ public final class ApplyLane {
             executeIfDue();
             capture.captureIfDue();
             replyExpiry.arm();
+            if (features.migrations().isWatched()) {
+                events.wake();
+            }
         } catch (Throwable t) {
             fail(t);
             return;

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the parts that follow the applied position: digests, checks, views, the feed and the alarm for timers.
- * Apply lane only, unless a method is public.
+ * Holds the parts that follow the applied position: digests, checks, views, the feed, migrations and the alarm for
+ * timers. Apply lane only, unless a method is public.
  */
 public final class StateFeatures {
     private final RunningDigest digest = new RunningDigest();
@@ -24,6 +24,7 @@ public final class StateFeatures {
     private final boolean isAny;
     private final StateCheck check;
     private final TimerAlarm alarm;
+    private final Migrations migrations;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
     StateFeatures(ReplicaContext context, ReplicationStyle replication, TimerAlarm alarm, StateCheck.Events events) {
@@ -38,6 +39,14 @@ public final class StateFeatures {
                 || state.feature(DiskState.class).isPresent();
         check = new StateCheck(context, state, views, events);
         this.alarm = alarm;
+        try {
+            migrations = new Migrations(context, replication, effects);
+        } catch (Throwable t) {
+            if (effects != null) {
+                effects.feed().close();
+            }
+            throw t;
+        }
     }
 
     private static CommandEffects attach(EffectSource source, CommandEffects effects) {
@@ -56,6 +65,10 @@ public final class StateFeatures {
 
     public StateCheck check() {
         return check;
+    }
+
+    public Migrations migrations() {
+        return migrations;
     }
 
     /** Returns the change feed, if the state machine has effects. */

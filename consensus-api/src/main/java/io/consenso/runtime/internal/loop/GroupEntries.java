@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * Proposes the entries without commands that a leader owes its group: a higher version, the identity, the time for due
- * timers, checks of the state, and empty ones for a peer that repairs its log. Loop lane only.
+ * timers, checks of the state, the parts of a migration, and empty ones for a peer that repairs its log. Loop lane only.
  */
 final class GroupEntries implements Duty {
     private final ReplicaContext context;
@@ -32,6 +32,7 @@ final class GroupEntries implements Duty {
     private final SnapshotSupplier supplier;
     private final VersionAgreement versions;
     private final IdentityProposal identity;
+    private final MigrationTurn migration;
 
     /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
     private long inheritedTo;
@@ -53,8 +54,10 @@ final class GroupEntries implements Duty {
         this.apply = apply;
         this.ordering = ordering;
         this.supplier = supplier;
-        versions = new VersionAgreement(context.self(), context.version());
+        versions = new VersionAgreement(
+                context.self(), context.version(), apply.features().migrations()::loggable);
         identity = new IdentityProposal(context);
+        migration = new MigrationTurn(context, tail, apply, ordering);
     }
 
     VersionAgreement versions() {
@@ -84,6 +87,9 @@ final class GroupEntries implements Duty {
                 ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
             }
         }
+        if (knowsVersion()) {
+            migration.beforeCommands(engine);
+        }
         return !delaysCommands;
     }
 
@@ -95,15 +101,16 @@ final class GroupEntries implements Duty {
     /** Appends the empty entries that timers, a check or a peer need. */
     void afterCommands(Engine<?> engine) {
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
-        if (isCheckWanted) {
+        if (isCheckWanted && !ordering.isHeld()) {
             isCheckWanted = false;
             ordering.proposeTick(engine, true);
-        } else if (apply.appliedIndex() >= tail.lastIndex() && apply.features().isTimerDue()) {
+        } else if (apply.appliedIndex() >= tail.lastIndex() && apply.features().isTimerDue() && !ordering.isHeld()) {
             ordering.proposeTick(engine, false);
         }
         for (long i = supplier.takeMissingEntries(tail.lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
         }
+        migration.afterCommands();
     }
 
     /** Call it before each full run. */
@@ -115,18 +122,22 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
+        if (migration.isActive()) {
+            return State.WATCHING;
+        }
         return progress.role() != Role.LEADER || (isConsulted && knowsVersion()) ? State.IDLE : State.WATCHING;
     }
 
     @Override
     public long wakeAt(long nowNanos) {
-        return Duty.pollWhile(delaysCommands, nowNanos);
+        return Math.min(Duty.pollWhile(delaysCommands, nowNanos), migration.wakeAt(nowNanos));
     }
 
     void leaderChanged() {
         isConsulted = false;
         isCheckWanted = false;
         versions.leaderChanged();
+        migration.reset();
         identity.mayBeLost();
         inheritedTo = tail.lastIndex();
     }
@@ -135,6 +146,7 @@ final class GroupEntries implements Duty {
     void refused() {
         isConsulted = false;
         versions.refused();
+        migration.refused();
         identity.mayBeLost();
     }
 }

@@ -87,6 +87,7 @@ public final class Ordering {
 
     private long lastMillis;
     private long nextProposal = 1;
+    private boolean isHeld;
 
     Ordering(
             ReplicaContext context,
@@ -227,6 +228,20 @@ public final class Ordering {
         }
     }
 
+    /** Sets whether waiting commands are held back. Those that are already in an entry go on. */
+    void hold(boolean holds) {
+        isHeld = holds;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Returns whether all entries that were begun are in the log. */
+    boolean isDrained() {
+        return entries.isFree() && unaccepted.isEmpty();
+    }
+
     /** Proposes an entry without effect. */
     void proposeEmpty(Engine<?> engine) {
         propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
@@ -245,7 +260,7 @@ public final class Ordering {
         if (payload.isPresent()) {
             unaccepted.add(proposal(payload.get()));
         }
-        while (inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
+        while (!isHeld && inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
             payload = entries.next(queue, commitIndex);
             if (payload.isEmpty()) {
                 break;
@@ -301,7 +316,7 @@ public final class Ordering {
             // The engine has room again after one of its next inputs.
             return false;
         }
-        boolean hasRoom = entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
+        boolean hasRoom = !isHeld && entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
         return hasRoom && (!forwarded.isEmpty() || entries.hasLeft() || hasOwn());
     }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 public final class VersionAgreement {
     private final PeerId self;
     private final Version own;
+    private final UnaryOperator<Version> loggable;
     private final Map<PeerId, Version> supported = new HashMap<>();
 
     /** The highest version that this leader has proposed. */
@@ -31,9 +33,11 @@ public final class VersionAgreement {
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
-    public VersionAgreement(PeerId self, Version own) {
+    /** @param loggable lowers a version that all members support to one that may be logged */
+    public VersionAgreement(PeerId self, Version own, UnaryOperator<Version> loggable) {
         this.self = self;
         this.own = own;
+        this.loggable = loggable;
     }
 
     /** Records the version that a peer has reported. */
@@ -96,6 +100,7 @@ public final class VersionAgreement {
         for (PeerId peer : members) {
             common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
         }
+        common = loggable.apply(common);
         if (reached.includes(common)) {
             return Optional.empty();
         }

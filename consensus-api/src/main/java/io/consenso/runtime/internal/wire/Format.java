@@ -24,7 +24,10 @@ public enum Format {
     DIGESTS(3, options -> true),
 
     /** A member says in its frames whether it can take part, and executes the calls that another one forwards. */
-    MEMBER_CALLS(3, options -> true);
+    MEMBER_CALLS(3, options -> true),
+
+    /** Entries carry the parts of a migration, snapshots its progress, and the digest covers a rise of the version. */
+    MIGRATIONS(4, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;

@@ -1,0 +1,275 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.apply;
+
+import io.consenso.Bytes;
+import io.consenso.DiskState;
+import io.consenso.MigratingState;
+import io.consenso.MigrationStatus;
+import io.consenso.ReplicatedState;
+import io.consenso.Version;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.MigrationCodec;
+import io.consenso.runtime.proto.MigrationPart;
+import io.consenso.runtime.proto.MigrationProgress;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.spi.Entry;
+import io.consenso.spi.MalformedFrameException;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the versions of the application take effect. The <em>logged</em> version locks older builds out. The version <em>in
+ * effect</em> follows it at once, or after the last part of a migration. Apply lane only, unless a method is public.
+ */
+public final class Migrations {
+    private static final Logger LOG = LoggerFactory.getLogger(Migrations.class);
+
+    private final ReplicaContext context;
+    private final ReplicatedState machine;
+    private final @Nullable CommandEffects effects;
+    private final @Nullable MigratingState state;
+    private final NavigableSet<Integer> declared;
+    private final PartPlanner planner;
+
+    private volatile Version logged = Version.FIRST;
+    private volatile int inEffect = Version.FIRST.application();
+
+    /** Null unless the logged version is ahead of the one in effect. */
+    private volatile @Nullable MigrationStatus running;
+
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile boolean isWatched;
+
+    Migrations(ReplicaContext context, ReplicationStyle replication, @Nullable CommandEffects effects) {
+        this.context = context;
+        this.effects = effects;
+        machine = replication.state();
+        state = machine.feature(MigratingState.class).orElse(null);
+        declared = new TreeSet<>(state == null ? Set.of() : state.migrationVersions());
+        planner = new PartPlanner(context, replication.entryBytesMax(context.options()));
+        if (!declared.isEmpty() && declared.first() <= Version.FIRST.application()) {
+            throw new IllegalArgumentException(
+                    "a migration leads to version 2 or higher, but the state machine declares " + declared);
+        } else if (!declared.isEmpty() && declared.last() > context.version().application()) {
+            LOG.warn(
+                    "{}: the migration to version {} will not run, because the option version is {}",
+                    context.name(),
+                    declared.last(),
+                    context.version().application());
+        }
+    }
+
+    /** Returns the version of the group as the application sees it. */
+    public Version inEffect() {
+        // In this order, because the library's version is logged first.
+        int application = inEffect;
+        return new Version(logged.library(), application);
+    }
+
+    /** Returns whether a leader must log parts. */
+    public boolean isDue() {
+        return running != null && Format.MIGRATIONS.isPartOf(logged);
+    }
+
+    /** Returns the highest version up to this one that a leader may log. Older builds can return until it does. */
+    public Version loggable(Version supported) {
+        Integer next = declared.higher(logged.application());
+        return next == null || Format.MIGRATIONS.isPartOf(supported)
+                ? supported
+                : supported.common(new Version(supported.library(), next - 1));
+    }
+
+    /** Returns the migration that runs, or that waits for the version of the library. */
+    public Optional<MigrationStatus> status() {
+        Version group = logged;
+        Integer next = declared.higher(inEffect);
+        if (next != null && next <= context.version().application() && !Format.MIGRATIONS.isPartOf(group)) {
+            String problem = "it needs version 4 of the library, but the group has version " + group.library()
+                    + "; upgrade all members, and set no lower libraryVersion";
+            return Optional.of(new MigrationStatus(next, 0, 0, Optional.of(problem)));
+        }
+        return Optional.ofNullable(running)
+                .map(now -> new MigrationStatus(now.version(), now.rowsDone(), now.rowsLeft(), failure));
+    }
+
+    /** Sets or clears why this leader cannot plan the next part. */
+    public void setFailure(Optional<String> text) {
+        failure = text;
+    }
+
+    /** Sets whether the loop must be woken whenever entries were applied. */
+    public void setWatched(boolean watches) {
+        isWatched = watches;
+    }
+
+    boolean isWatched() {
+        return isWatched;
+    }
+
+    /** Follows an entry with a version, after which the group has this one. */
+    void apply(Entry entry, Version group) throws MalformedFrameException {
+        logged = group;
+        advance(entry.index());
+        MigrationPart part = MigrationCodec.decodeEntry(entry.payload()).orElse(null);
+        // Another entry in between may have changed the state on which the part was planned.
+        if (part != null && part.getBase() == entry.index() - 1) {
+            applyPart(part, entry.index());
+        }
+    }
+
+    /** Lets the logged version take effect, up to the next migration, and begins that. */
+    private void advance(long index) {
+        if (running != null) {
+            return;
+        }
+        Integer next = declared.higher(inEffect);
+        boolean migrates = next != null && next <= logged.application();
+        takeEffect(next != null && migrates ? next - 1 : logged.application(), index);
+        if (migrates) {
+            LOG.info("{}: the migration to version {} begins at entry {}", context.name(), next, index);
+            begin(new MigrationStatus(inEffect + 1, 0, 0, Optional.empty()), index);
+        }
+    }
+
+    private void begin(MigrationStatus progress, long index) {
+        MigrationStatus before = running;
+        if (before == null || before.version() != progress.version()) {
+            try {
+                Objects.requireNonNull(state).migrationBegan(progress.version());
+            } catch (Exception e) {
+                throw halting("migrationBegan", progress.version(), index, "correct it", e);
+            }
+        }
+        running = progress;
+    }
+
+    private void applyPart(MigrationPart part, long index) {
+        int version = part.getVersion();
+        MigrationStatus before = running;
+        if (state == null || before == null || before.version() != version) {
+            throw undeclared("entry " + index, version);
+        }
+        long start = context.host().nanoTime();
+        MigratingState target = state;
+        try {
+            withEffects(
+                    () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
+        } catch (Exception e) {
+            throw halting("applyPart", version, index, "correct it", e);
+        }
+        planner.applied(context.host().nanoTime() - start);
+        running =
+                new MigrationStatus(version, before.rowsDone() + part.getRows(), part.getRowsLeft(), Optional.empty());
+        if (part.getRowsLeft() == 0) {
+            takeEffect(version, index);
+            running = null;
+            advance(index);
+        }
+    }
+
+    private void takeEffect(int version, long index) {
+        if (version <= inEffect) {
+            return;
+        }
+        try {
+            if (Format.MIGRATIONS.isPartOf(logged)) {
+                withEffects(() -> machine.versionRaised(version));
+            } else {
+                // Older builds leave this call out of the digest.
+                machine.versionRaised(version);
+            }
+        } catch (Exception e) {
+            throw halting("versionRaised", version, index, "correct it, or declare its work as a migration", e);
+        }
+        reached(version, index);
+    }
+
+    private void reached(int version, long index) {
+        inEffect = version;
+        LOG.info("{}: the group has version {} of the application from entry {} on", context.name(), version, index);
+    }
+
+    /** Runs a call whose effects and writes enter the digest. If it throws, the replica halts, so nothing is undone. */
+    private void withEffects(Runnable call) {
+        if (effects == null) {
+            call.run();
+            return;
+        }
+        effects.begin();
+        try {
+            call.run();
+        } finally {
+            effects.end(true);
+        }
+    }
+
+    /** Computes the part that may follow this entry. Throws what the application throws. */
+    MigrationPart plan(long index) {
+        return planner.plan(Objects.requireNonNull(state), inEffect + 1)
+                .setBase(index)
+                .build();
+    }
+
+    void capture(SnapshotHeader.Builder header) {
+        MigrationStatus now = running;
+        if (now != null) {
+            header.setMigration(MigrationCodec.encode(now));
+        }
+    }
+
+    /** Follows a snapshot of a group with this version, before its state is restored. */
+    void restore(SnapshotHeader header, Version group, long index) {
+        MigrationProgress progress = header.getMigration();
+        if (header.hasMigration() && !declared.contains(progress.getVersion())) {
+            throw undeclared("the snapshot at " + index, progress.getVersion());
+        }
+        logged = group;
+        int version = header.hasMigration() ? progress.getVersion() - 1 : group.application();
+        if (version > inEffect) {
+            announce(version, index);
+        }
+        if (header.hasMigration()) {
+            begin(MigrationCodec.decode(progress), index);
+        } else {
+            running = null;
+        }
+    }
+
+    private void announce(int version, long index) {
+        try {
+            machine.versionRaised(version);
+        } catch (Exception e) {
+            // A state in the heap needs the version to read the snapshot.
+            if (machine.feature(DiskState.class).isEmpty()) {
+                throw halting("versionRaised", version, index, "correct it", e);
+            }
+            LOG.warn(
+                    "{}: the state machine's versionRaised() threw on files that the snapshot at {} replaces",
+                    context.name(),
+                    index,
+                    e);
+        }
+        reached(version, index);
+    }
+
+    private static IllegalStateException halting(String method, int version, long index, String remedy, Exception e) {
+        return new IllegalStateException(
+                "the state machine's " + method + "() threw at entry " + index + ", so version " + version
+                        + " does not take effect; " + remedy + ", and start that build on the same data: " + e,
+                e);
+    }
+
+    private IllegalArgumentException undeclared(String what, int version) {
+        return new IllegalArgumentException(what + " belongs to a migration to version " + version
+                + ", but this build declares migrations to " + declared
+                + "; start this replica with a build that declares those of the group");
+    }
+}

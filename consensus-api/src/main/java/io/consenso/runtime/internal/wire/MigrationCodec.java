@@ -1,0 +1,51 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.wire;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import io.consenso.MigrationStatus;
+import io.consenso.Version;
+import io.consenso.runtime.proto.EntryHeader;
+import io.consenso.runtime.proto.MigrationPart;
+import io.consenso.runtime.proto.MigrationProgress;
+import io.consenso.runtime.proto.Style;
+import io.consenso.spi.MalformedFrameException;
+import java.util.Optional;
+
+/** Encodes and decodes the parts and the progress of migrations. */
+public final class MigrationCodec {
+    private MigrationCodec() {}
+
+    /** Encodes an entry with a part. It repeats the version of the group, so it fires no timers. */
+    public static Bytes encodeEntry(Style style, Version group, MigrationPart part) {
+        return Headers.encode(EntryHeader.newBuilder()
+                .setStyle(style)
+                .setVersion(EntryCodec.toProto(group))
+                .setMigration(part)
+                .build());
+    }
+
+    /** Returns the part in the payload of a COMMANDS entry, if it has one. */
+    public static Optional<MigrationPart> decodeEntry(Bytes payload) throws MalformedFrameException {
+        EntryHeader header = Headers.parse(payload, EntryHeader.parser()).header();
+        return header.hasMigration() ? Optional.of(header.getMigration()) : Optional.empty();
+    }
+
+    public static MigrationProgress encode(MigrationStatus status) {
+        MigrationProgress.Builder progress = MigrationProgress.newBuilder()
+                .setVersion(status.version())
+                .setRowsDone(status.rowsDone())
+                .setRowsLeft(status.rowsLeft());
+        status.problem().ifPresent(progress::setProblem);
+        return progress.build();
+    }
+
+    public static MigrationStatus decode(MigrationProgress progress) {
+        return new MigrationStatus(
+                progress.getVersion(),
+                progress.getRowsDone(),
+                progress.getRowsLeft(),
+                progress.hasProblem() ? Optional.of(ForeignText.line(progress.getProblem())) : Optional.empty());
+    }
+}
