@@ -15,6 +15,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
 import io.consenso.Membership;
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReadMode;
@@ -101,7 +102,8 @@ public final class Replica implements GroupCalls, AutoCloseable {
 
     /**
      * Submits a command that only replicas with this {@link ReplicaOptions.Builder#version} or a newer one understand.
-     * Fails with {@link ConsensusException.NotSupported} until all members of the group do.
+     * Fails with {@link ConsensusException.NotSupported} until all members of the group do, and its {@link #migration} has
+     * ended.
      */
     @Override
     public CompletableFuture<Bytes> propose(Bytes command, int version) {
@@ -320,6 +322,14 @@ public final class Replica implements GroupCalls, AutoCloseable {
      */
     public OptionalInt toleratedFailures() {
         return running.toleratedFailures();
+    }
+
+    /**
+     * Returns the progress of the {@linkplain io.consenso.MigratingState migration} to the next version of the application,
+     * or empty if none runs or waits for the version of the library. This is cheap.
+     */
+    public Optional<MigrationStatus> migration() {
+        return running.migration();
     }
 
     /** Returns how many sessions the group has, as far as this replica has applied the log. */

@@ -7,6 +7,7 @@ import io.consenso.Command;
 import io.consenso.DecidingStateMachine;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
+import io.consenso.MigratingState;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
@@ -31,12 +32,14 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<Disk> disk;
     private final Optional<ViewableState> views;
     private final Optional<EffectSource> source;
+    private final Optional<MigratingState> migrating;
 
     private SurroundedState(S state) {
         this.state = state;
         disk = find(DiskState.class).map(Disk::new);
         views = find(ViewableState.class).map(own -> index -> call(() -> own.view(index)));
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
+        migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, surroundings));
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -45,7 +48,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** The state is asked only once, so its features do not change. */
     public <T> Optional<T> feature(Class<T> type) {
-        return Stream.of(disk, views, source)
+        return Stream.of(disk, views, source, migrating)
                 .<Object>flatMap(Optional::stream)
                 .filter(type::isInstance)
                 .map(type::cast)

@@ -14,6 +14,7 @@ import io.consenso.engine.MembershipCodec;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.wire.DivergenceCodec;
+import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.runtime.proto.ChangeRequest;
 import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.ClientFailure;
@@ -86,6 +87,7 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
         health.problem().ifPresent(report::setProblem);
         replica.advice().ifPresent(report::setAdvice);
         replica.toleratedFailures().ifPresent(report::setToleratedFailures);
+        replica.migration().map(MigrationCodec::encode).ifPresent(report::setMigration);
         replica.divergences().forEach(divergence -> report.addDivergences(DivergenceCodec.encode(divergence)));
         return ClientReply.newBuilder().setStatus(report);
     }

@@ -7,6 +7,7 @@ import io.consenso.Divergence;
 import io.consenso.EventPosition;
 import io.consenso.Health;
 import io.consenso.Membership;
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.SnapshotMeta;
@@ -53,8 +54,10 @@ public interface ServedReplica {
 
     Status status();
 
-    /** Returns the version of the group at the applied position. Unlike {@link #status}, it never reads the disk. */
+    /** Returns the version in effect at the applied position. Unlike {@link #status}, it never reads the disk. */
     Version version();
+
+    Optional<MigrationStatus> migration();
 
     Health health();
 

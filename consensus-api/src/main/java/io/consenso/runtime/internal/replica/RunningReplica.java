@@ -12,6 +12,7 @@ import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
 import io.consenso.Health;
 import io.consenso.Membership;
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.Role;
@@ -95,7 +96,12 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Version version() {
-        return apply.version();
+        return apply.features().migrations().inEffect();
+    }
+
+    @Override
+    public Optional<MigrationStatus> migration() {
+        return apply.features().migrations().status();
     }
 
     @Override
@@ -188,7 +194,7 @@ public final class RunningReplica implements ServedReplica {
                 apply.appliedIndex(),
                 parts.snapshots.store().latest().map(s -> s.meta().index()).orElse(0L),
                 progress.membership(),
-                apply.version(),
+                version(),
                 requests.count(),
                 parts.log.tail().unsyncedBytes(),
                 loop.router().framesDropped(),
