@@ -8,6 +8,7 @@ import io.consenso.ConsensusException.Rejected;
 import io.consenso.DecidingStateMachine;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
+import io.consenso.MigratingState;
 import io.consenso.PeerId;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
@@ -207,6 +208,9 @@ public final class CheckedMachine<S extends ReplicatedState> {
             }
             if (type == ViewableState.class) {
                 return (ViewableState) index -> new SlowView(((ViewableState) feature).view(index));
+            }
+            if (type == MigratingState.class) {
+                return new CheckedMigration((MigratingState) feature, this::step);
             }
             return type == EffectSource.class ? effects.attaching((EffectSource) feature) : feature;
         }
