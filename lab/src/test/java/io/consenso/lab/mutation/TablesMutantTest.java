@@ -61,8 +61,8 @@ class TablesMutantTest {
                     "scan-misses-buffered-writes",
                     "A scan sees the writes of earlier commands.",
                     "IndexedBatch",
-                    "write(family); return unsaved(family);",
-                    "return unsaved(family);"),
+                    "write(family); Scan.Source stored",
+                    "Scan.Source stored"),
             mutant(
                     "small-batch-not-written",
                     "Views and captures contain all earlier entries.",
@@ -73,8 +73,8 @@ class TablesMutantTest {
                     "capture-without-flush",
                     "A capture contains the memtables, because there is no write-ahead log.",
                     "StateDatabase",
-                    "List.copyOf(families.values())",
-                    "List.of(handle(OWN_FAMILY))"));
+                    "families.handles()",
+                    "List.of(families.findOrCreate(OWN_FAMILY))"));
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
         return new Mutant(name, rule, "io/consenso/storage/rocksdb/state/" + file + ".java", original, replacement);

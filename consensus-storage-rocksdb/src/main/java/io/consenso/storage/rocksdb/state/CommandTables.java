@@ -5,7 +5,6 @@ package io.consenso.storage.rocksdb.state;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,18 +37,7 @@ final class CommandTables implements Tables {
     public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
         requireOwner();
         String family = database.familyOf(range.table());
-        Scan.Source stored = new Scan.Source() {
-            @Override
-            public void requireValid() {
-                requireOwner();
-            }
-
-            @Override
-            public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
-                return database.read(null, family, keys, rowsMax, target);
-            }
-        };
-        return Scan.of(stored, batch.prepareScan(family), range.keys()).map(range.table()::decode);
+        return batch.scan(family, range.keys(), this::requireOwner).map(range.table()::decode);
     }
 
     @Override

@@ -3,11 +3,13 @@
 package io.consenso.storage.rocksdb.state;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,16 +39,30 @@ final class IndexedBatch {
         return value == DELETION;
     }
 
-    /**
-     * Passes the saved writes of a column family to RocksDB. Returns the others, including later ones. See {@link
-     * #isDeletion}.
-     */
-    NavigableMap<byte[], byte[]> prepareScan(String family) {
-        write(family);
-        return unsaved(family);
+    /** Returns the rows of a range with all writes, also later ones. The stream is valid until the next save point. */
+    Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range) {
+        return scan(family, range, () -> {});
     }
 
-    private NavigableMap<byte[], byte[]> unsaved(String family) {
+    /** @param requireValid throws if the stream may no longer be used */
+    Stream<Map.Entry<byte[], byte[]>> scan(String family, KeyRange range, Runnable requireValid) {
+        write(family);
+        Scan.Source stored = new Scan.Source() {
+            @Override
+            public void requireValid() {
+                requireValid.run();
+            }
+
+            @Override
+            public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+                return database.read(null, family, keys, rowsMax, target);
+            }
+        };
+        return Scan.of(stored, unsaved(family), range);
+    }
+
+    /** Returns the writes after the save point. See {@link #isDeletion}. */
+    NavigableMap<byte[], byte[]> unsaved(String family) {
         return unsaved.computeIfAbsent(family, name -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
@@ -55,6 +71,11 @@ final class IndexedBatch {
         if (value != null) {
             return isDeletion(value) ? null : value;
         }
+        return getSaved(family, key);
+    }
+
+    /** Returns the value at the save point. */
+    byte @Nullable [] getSaved(String family, byte[] key) {
         BufferedRows buffered = saved.get(family);
         Row row = buffered == null ? null : buffered.find(key);
         return row == null ? database.get(null, family, key) : row.value;
@@ -95,6 +116,12 @@ final class IndexedBatch {
             unsaved.values().forEach(Map::clear);
             unsavedBytes = 0;
         }
+    }
+
+    /** Forgets the saved writes to a column family that is about to be dropped. */
+    void discard(String family) {
+        BufferedRows buffered = saved.remove(family);
+        savedBytes -= buffered == null ? 0 : buffered.heapBytes();
     }
 
     /** Passes the saved writes to RocksDB. */

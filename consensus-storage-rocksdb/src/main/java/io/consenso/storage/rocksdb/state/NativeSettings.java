@@ -73,6 +73,8 @@ final class NativeSettings implements AutoCloseable {
                 // The sync of a large file would delay the syncs of the log.
                 .setBytesPerSync(MIB)
                 .setAllowFAllocate(false)
+                // The files of a dropped table are deleted in the background.
+                .setAvoidUnnecessaryBlockingIO(true)
                 .setStatsDumpPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)

@@ -8,17 +8,21 @@ import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
 import io.consenso.DiskStateMachine;
 import io.consenso.Effects;
+import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
+import java.io.BufferedInputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyOptions;
@@ -35,7 +39,8 @@ import org.rocksdb.DBOptions;
  *
  * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
  *
- * <p>A later build can add tables. If it no longer names a table, the rows stay.
+ * <p>A later build can add tables. If it no longer names a table, the rows stay. To convert, fill or drop tables, it
+ * declares {@link #migrationSteps}.
  *
  * @param <C> the commands
  * @param <Q> the queries
@@ -43,13 +48,15 @@ import org.rocksdb.DBOptions;
  * @param <E> the events
  */
 public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C, Q, R, E>
-        implements DiskStateMachine, ViewableState {
+        implements DiskStateMachine, ViewableState, MigratingState {
     private static final byte[] VERSION = {'v'};
 
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
     private @Nullable StateDatabase database;
     private @Nullable IndexedBatch batch;
     private @Nullable CommandTables current;
+    private @Nullable RunningMigration migration;
+    private @Nullable Map<Integer, List<MigrationStep>> steps;
 
     /** The version that the database has reached. */
     private int version = 1;
@@ -84,12 +91,21 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     protected void historyBegan(long timeMillis, Tables tables) {}
 
     /**
-     * Called when the version of the group rises, for example to convert rows. Unlike {@link #versionRaised(int)}, it is
-     * not repeated for a state that has this version. If it throws, its writes are undone.
+     * Called when the version of the group rises, for small changes. Unlike {@link #versionRaised(int)}, it is not
+     * repeated for a state that has this version. If it throws, or writes more than a command may, the replica halts.
      *
-     * @param tables their {@link Tables#version()} is still the earlier one
+     * @param tables their {@link Tables#version()} is still the earlier one, but they have the results of the {@link
+     *     #migrationSteps}
      */
     protected void versionRaised(int raised, Tables tables) {}
+
+    /**
+     * Returns the steps that change the tables before each version takes effect; by default none. Called once. Keep the
+     * steps of a version while a log, snapshot or backup from before it may be read. See {@link MigratingState}.
+     */
+    protected List<MigrationStep> migrationSteps() {
+        return List.of();
+    }
 
     /**
      * Returns the native memory for the cache and the memtables; at least 1 MiB, by default 128 MiB. Memtables that wait for
@@ -118,7 +134,8 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     /**
      * Writes a snapshot as a stream, while the group cannot use directories; see {@link #directoriesFrom}. Override it if
-     * some members still run the earlier state machine. By default, writes all rows.
+     * some members still run the earlier state machine. By default, writes all rows. Neither this method nor {@link
+     * #readSnapshot} is used for a stream in the middle of a migration.
      */
     protected void writeSnapshot(TableView view, OutputStream out) throws IOException {
         view.writeTo(out);
@@ -141,7 +158,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         CommandTables tables = begin();
         try {
             Bytes reply = super.apply(command);
-            batch().save();
+            save();
             return reply;
         } finally {
             end(tables);
@@ -178,12 +195,41 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void versionRaised(int raised) {
         announcedVersion = raised;
         if (database != null && raised > version) {
-            try {
-                change(tables -> versionRaised(raised, tables));
-            } finally {
-                storeVersion(raised);
-            }
+            change(tables -> versionRaised(raised, tables));
+            storeVersion(raised);
         }
+    }
+
+    /** Throws {@link IllegalArgumentException} if the steps contradict each other or the constructor. */
+    @Override
+    public final Set<Integer> migrationVersions() {
+        return Set.copyOf(steps().keySet());
+    }
+
+    private Map<Integer, List<MigrationStep>> steps() {
+        if (steps == null) {
+            steps = MigrationStep.byVersion(migrationSteps(), declared.keySet());
+        }
+        return steps;
+    }
+
+    /** Does nothing, because the first part begins the migration. */
+    @Override
+    public final void migrationBegan(int to) {}
+
+    @Override
+    public final Part planPart(int to, int rowsMax) {
+        try {
+            return new PartBuilder(database(), batch(), to, steps().getOrDefault(to, List.of()), rowsMax)
+                    .build(migration);
+        } finally {
+            database().requireIntact();
+        }
+    }
+
+    @Override
+    public final void applyPart(int to, Bytes changes) {
+        migration = RunningMigration.apply(migration, database(), batch(), changes, effects());
     }
 
     private void storeVersion(int reached) {
@@ -196,10 +242,17 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         CommandTables tables = begin();
         try {
             change.accept(tables);
-            batch().save();
+            save();
         } finally {
             end(tables);
         }
+    }
+
+    private void save() {
+        if (migration != null) {
+            migration.followCommand();
+        }
+        batch().save();
     }
 
     private CommandTables begin() {
@@ -239,7 +292,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void open(Path live) throws IOException {
         close();
         StateDatabase opened = StateDatabase.open(live, declared, this);
+        var writes = new IndexedBatch(opened);
         try {
+            migration = RunningMigration.load(opened, writes);
             byte[] stored = opened.get(null, StateDatabase.OWN_FAMILY, VERSION);
             version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
         } catch (IOError e) {
@@ -247,7 +302,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             throw new IOException(e.getMessage(), e);
         }
         database = opened;
-        batch = new IndexedBatch(opened);
+        batch = writes;
         lastIndex = 0;
     }
 
@@ -270,11 +325,16 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final Snapshot snapshot() {
         SnapshotView view = takeView(lastIndex);
+        boolean isMigrating = migration != null;
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 try {
-                    writeSnapshot(view, out);
+                    if (isMigrating) {
+                        view.writeTo(out);
+                    } else {
+                        writeSnapshot(view, out);
+                    }
                 } finally {
                     view.requireIntact();
                 }
@@ -289,15 +349,22 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     @Override
     public final void restore(InputStream in) throws IOException {
+        RunningMigration.discard(database(), batch());
+        InputStream stream = in.markSupported() ? in : new BufferedInputStream(in);
         var loader = new StreamImport(batch());
         SnapshotView before = takeView(lastIndex);
         try {
-            loader.delete(before, database().tableNames());
-            readSnapshot(in, loader);
+            loader.delete(before);
+            if (RowStream.isOfMigration(stream)) {
+                RowStream.read(stream, loader);
+            } else {
+                readSnapshot(stream, loader);
+            }
         } finally {
             loader.end();
             before.release();
         }
+        migration = RunningMigration.load(database(), batch());
         storeVersion(announcedVersion);
         batch().write();
     }
@@ -308,6 +375,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             database.close();
             database = null;
             batch = null;
+            migration = null;
         }
     }
 

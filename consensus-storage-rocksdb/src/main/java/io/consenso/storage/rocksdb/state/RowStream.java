@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.Codec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -20,11 +19,13 @@ import java.util.Map;
  * build names.
  *
  * <p>After the magic number, each record begins with its kind. A table has its name, a row its key and its value, each
- * after its length in four bytes.
+ * after its length in four bytes. During a migration, the magic number differs, and the shadows count as tables.
  */
 final class RowStream {
     /** "CsRows", and the version 1. */
     private static final long MAGIC = 0x4373_526F_7773_0001L;
+
+    private static final long MAGIC_OF_MIGRATION = MAGIC + 1;
 
     private static final int END = 0;
     private static final int TABLE = 1;
@@ -32,9 +33,10 @@ final class RowStream {
 
     private RowStream() {}
 
-    static void write(SnapshotView view, List<String> tables, OutputStream target) throws IOException {
+    static void write(SnapshotView view, OutputStream target) throws IOException {
+        List<String> tables = view.familyNames();
         var out = new DataOutputStream(target);
-        out.writeLong(MAGIC);
+        out.writeLong(tables.contains(ColumnFamilies.WORK) ? MAGIC_OF_MIGRATION : MAGIC);
         for (String table : tables) {
             Iterator<Map.Entry<byte[], byte[]>> rows =
                     view.rows(table, KeyRange.ALL).iterator();
@@ -57,9 +59,19 @@ final class RowStream {
         out.write(field);
     }
 
+    /** Returns whether the stream was written during a migration. It must support marks. */
+    static boolean isOfMigration(InputStream in) throws IOException {
+        in.mark(Long.BYTES);
+        byte[] start = in.readNBytes(Long.BYTES);
+        in.reset();
+        return Bytes.wrap(start).equals(Bytes.ofLong(MAGIC_OF_MIGRATION));
+    }
+
     static void read(InputStream source, TableLoader loader) throws IOException {
         var in = new DataInputStream(source);
-        if (!Bytes.wrap(in.readNBytes(Long.BYTES)).equals(Bytes.ofLong(MAGIC))) {
+        Bytes magic = Bytes.wrap(in.readNBytes(Long.BYTES));
+        boolean hasShadows = magic.equals(Bytes.ofLong(MAGIC_OF_MIGRATION));
+        if (!hasShadows && !magic.equals(Bytes.ofLong(MAGIC))) {
             throw new IOException(
                     "the snapshot is a stream of another state machine; override readSnapshot to import it");
         }
@@ -67,7 +79,7 @@ final class RowStream {
         for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
             if (kind == TABLE) {
                 String name = readField(in).toUtf8();
-                table = Table.isName(name) ? Table.of(name, Codec.BYTES, Codec.BYTES) : null;
+                table = Table.isName(name) || (hasShadows && ColumnFamilies.isShadow(name)) ? Table.raw(name) : null;
             } else if (kind == ROW && table != null) {
                 loader.put(table, readField(in), readField(in));
             } else {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -101,8 +102,19 @@ final class SnapshotView implements TableView {
 
     @Override
     public boolean writeTo(OutputStream out) throws IOException {
-        RowStream.write(this, database.tableNames(), out);
+        RowStream.write(this, out);
         return true;
+    }
+
+    /** See {@link StateDatabase#familyNames}. */
+    List<String> familyNames() {
+        lifecycle.readLock().lock();
+        try {
+            requireUnreleased();
+            return database.familyNames(snapshot);
+        } finally {
+            lifecycle.readLock().unlock();
+        }
     }
 
     @Override

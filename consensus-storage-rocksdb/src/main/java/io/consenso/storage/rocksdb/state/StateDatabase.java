@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ import org.rocksdb.WriteOptions;
  * and {@link #close} takes the write lock. After the first error of RocksDB, every call throws {@link IOError}.
  */
 final class StateDatabase {
-    /** The column family that every database has. It keeps the version of the group. */
+    /** The column family that every database has. It keeps the version of the group, and where tables have moved. */
     static final String OWN_FAMILY = "default";
 
     private static final int PORTION_BYTES = 256 << 10;
@@ -52,7 +53,7 @@ final class StateDatabase {
     private final NativeSettings options;
     private final ReadOptions latest;
     private final WriteOptions writes;
-    private final Map<String, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
+    private final ColumnFamilies families;
     private final Map<ReadOptions, Snapshot> snapshots = new ConcurrentHashMap<>();
     private final RocksDB db;
     private volatile @Nullable IOException failure;
@@ -71,7 +72,7 @@ final class StateDatabase {
         latest = options.keep(new ReadOptions());
         writes = options.keep(new WriteOptions()).setDisableWAL(true);
         boolean isNew = isEmpty(directory);
-        Set<String> all = new TreeSet<>(named);
+        Set<String> all = new TreeSet<>();
         all.add(OWN_FAMILY);
         if (!isNew) {
             // RocksDB opens only with all its column families, also those that this build does not name.
@@ -79,12 +80,22 @@ final class StateDatabase {
                 all.add(new String(name, StandardCharsets.UTF_8));
             }
         }
-        List<ColumnFamilyDescriptor> descriptors =
-                all.stream().map(name -> options.family(name, tables.get(name))).toList();
+        List<String> stored = all.stream().map(ColumnFamilies::tableOf).toList();
+        named.stream().filter(name -> !stored.contains(name)).forEach(all::add);
+        List<ColumnFamilyDescriptor> descriptors = all.stream()
+                .map(name -> options.family(name, tables.get(ColumnFamilies.tableOf(name))))
+                .toList();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         db = RocksDB.open(options.database(isNew), directory.toString(), descriptors, handles);
         Iterator<ColumnFamilyHandle> handle = handles.iterator();
-        all.forEach(name -> families.put(name, handle.next()));
+        Map<String, ColumnFamilyHandle> opened = new HashMap<>();
+        all.forEach(name -> opened.put(name, handle.next()));
+        try {
+            families = new ColumnFamilies(db, options, writes, tables, opened);
+        } catch (Throwable t) {
+            db.close();
+            throw t;
+        }
     }
 
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
@@ -116,14 +127,32 @@ final class StateDatabase {
         return table.name();
     }
 
-    /** Returns the sorted names of all tables, also of those that this build does not name. */
-    List<String> tableNames() {
-        return families.keySet().stream().filter(Table::isName).sorted().toList();
+    /** Returns the sorted names of the shadows and tables of a snapshot, also of those that this build does not name. */
+    List<String> familyNames(ReadOptions snapshot) {
+        return call(() -> families.names(snapshot));
+    }
+
+    long estimateRows(String family) {
+        return call(() -> {
+            ColumnFamilyHandle handle = families.find(null, family);
+            return handle == null ? 0L : Math.max(0, db.getLongProperty(handle, "rocksdb.estimate-num-keys"));
+        });
+    }
+
+    /** See {@link ColumnFamilies#replace}. No write may be waiting. */
+    void replaceTables(List<String> replaced, List<String> removed) {
+        call(() -> {
+            families.replace(replaced, removed);
+            return true;
+        });
     }
 
     /** Reads a key of a snapshot, or the latest value if that is null. */
     byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
-        return this.<byte @Nullable []>call(() -> db.get(handle(family), snapshot == null ? latest : snapshot, key));
+        return this.<byte @Nullable []>call(() -> {
+            ColumnFamilyHandle handle = families.find(snapshot, family);
+            return handle == null ? null : db.get(handle, snapshot == null ? latest : snapshot, key);
+        });
     }
 
     /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more follow. */
@@ -134,6 +163,10 @@ final class StateDatabase {
             int rowsMax,
             Collection<Map.Entry<byte[], byte[]>> target) {
         return call(() -> {
+            ColumnFamilyHandle handle = families.find(snapshot, family);
+            if (handle == null) {
+                return false;
+            }
             try (var lower = new Slice(range.lower);
                     Slice upper = range.upper == null ? null : new Slice(range.upper);
                     var bounded = new ReadOptions(snapshot == null ? latest : snapshot)) {
@@ -144,7 +177,7 @@ final class StateDatabase {
                 if (upper != null) {
                     bounded.setIterateUpperBound(upper);
                 }
-                try (RocksIterator rows = db.newIterator(handle(family), bounded)) {
+                try (RocksIterator rows = db.newIterator(handle, bounded)) {
                     return read(rows, range.isDescending, rowsMax, target);
                 }
             }
@@ -179,7 +212,7 @@ final class StateDatabase {
     /** Writes rows to a column family, and creates it if it is missing. */
     void write(String family, List<Row> rows) {
         call(() -> {
-            int id = create(family).getID();
+            int id = families.findOrCreate(family).getID();
             for (int from = 0, until = 0; from < rows.size(); from = until) {
                 long bytes = 0;
                 while (until < rows.size() && bytes < PORTION_BYTES) {
@@ -197,13 +230,6 @@ final class StateDatabase {
         });
     }
 
-    private ColumnFamilyHandle create(String family) throws RocksDBException {
-        if (!families.containsKey(family)) {
-            families.put(family, db.createColumnFamily(options.family(family, null)));
-        }
-        return handle(family);
-    }
-
     /** After a compaction has failed on a full disk, RocksDB accepts writes for a while, and then blocks them. */
     private void checkBackground() throws RocksDBException, IOException {
         uncheckedBytes = 0;
@@ -218,6 +244,7 @@ final class StateDatabase {
             Snapshot snapshot = Objects.requireNonNull(db.getSnapshot(), "these options of RocksDB allow no snapshots");
             ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
             snapshots.put(reads, snapshot);
+            families.pin(reads);
             return reads;
         });
     }
@@ -228,6 +255,7 @@ final class StateDatabase {
             Snapshot snapshot = snapshots.remove(reads);
             if (snapshot != null) {
                 db.releaseSnapshot(snapshot);
+                families.unpin(reads);
                 reads.close();
             }
         } finally {
@@ -239,15 +267,11 @@ final class StateDatabase {
         call(() -> {
             checkBackground();
             try (var flush = new FlushOptions()) {
-                db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), List.copyOf(families.values()));
+                db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), families.handles());
             }
             LiveFiles.capture(db, directory, target);
             return true;
         });
-    }
-
-    private ColumnFamilyHandle handle(String family) {
-        return Objects.requireNonNull(families.get(family));
     }
 
     private <T extends @Nullable Object> T call(Call<T> call) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces all rows by those of a stream. It also keeps tables that this build does not name. */
@@ -14,9 +13,9 @@ final class StreamImport implements TableLoader {
         this.batch = batch;
     }
 
-    /** Deletes the rows that the view has in these tables. */
-    void delete(SnapshotView view, List<String> tables) {
-        for (String table : tables) {
+    /** Deletes the rows that the view has. */
+    void delete(SnapshotView view) {
+        for (String table : view.familyNames()) {
             view.rows(table, KeyRange.ALL).forEach(row -> write(table, row.getKey(), null));
         }
     }

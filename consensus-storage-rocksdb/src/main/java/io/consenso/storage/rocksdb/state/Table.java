@@ -46,6 +46,11 @@ public final class Table<K, V> {
         return new Table<>(name, keys, values);
     }
 
+    /** Returns any column family as a table of bytes. */
+    static Table<Bytes, Bytes> raw(String family) {
+        return new Table<>(family, Codec.BYTES, Codec.BYTES);
+    }
+
     static boolean isName(String name) {
         return name.matches("[A-Za-z0-9._-]{1,64}") && !name.equals(StateDatabase.OWN_FAMILY);
     }

@@ -1,0 +1,147 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes one table of a {@link RocksStateMachine} for a new version of the application. Immutable.
+ *
+ * <pre>{@code
+ * protected List<MigrationStep> migrationSteps() {
+ *     return List.of(
+ *             MigrationStep.convert(2, OLD_JOBS, JOBS, (id, old) -> new Job(old.queue(), old.text(), 0)),
+ *             MigrationStep.fill(2, OLD_JOBS, BY_QUEUE, (id, old) -> Map.of(old.queue() + "/" + id, id)),
+ *             MigrationStep.drop(2, STATISTICS));
+ * }
+ * }</pre>
+ *
+ * <p>All steps of a version read the tables of the earlier version, which commands and queries go on using. Their results
+ * appear together, just before the version takes effect. A row that a command changes meanwhile is converted again.
+ *
+ * <p>The functions run only on the leader, and must depend only on their arguments. If one throws, the migration stops
+ * until a corrected build leads. Rows that are already converted stay, unless that build names other tables in its steps.
+ */
+public final class MigrationStep {
+    private final int version;
+    private final @Nullable Table<?, ?> source;
+    private final Table<?, ?> target;
+    private final boolean keepsKeys;
+    private final BiFunction<byte[], byte[], List<Row>> function;
+
+    private MigrationStep(
+            int version,
+            @Nullable Table<?, ?> source,
+            Table<?, ?> target,
+            boolean keepsKeys,
+            BiFunction<byte[], byte[], List<Row>> function) {
+        if (version < 2) {
+            throw new IllegalArgumentException("a step leads to version 2 or higher, not to " + version);
+        }
+        this.version = version;
+        this.source = source;
+        this.target = Objects.requireNonNull(target);
+        this.keepsKeys = keepsKeys;
+        this.function = function;
+    }
+
+    /**
+     * Returns a step that gives each row a new value under the same key.
+     *
+     * @param to usually a table with the same name and another codec. Pass only one of the two to the constructor of the
+     *     state machine. A table with another name must be empty, or be dropped in the same version
+     */
+    public static <K, A, B> MigrationStep convert(
+            int version, Table<K, A> from, Table<K, B> to, BiFunction<? super K, ? super A, ? extends B> conversion) {
+        Objects.requireNonNull(conversion);
+        return new MigrationStep(version, Objects.requireNonNull(from), to, true, (key, value) -> {
+            Map.Entry<K, A> row = from.decode(Map.entry(key, value));
+            if (!Arrays.equals(to.encodeKey(row.getKey()), key)) {
+                throw new IllegalArgumentException("the two tables encode the key differently; use fill for new keys");
+            }
+            return List.of(new Row(key, to.encodeValue(conversion.apply(row.getKey(), row.getValue()))));
+        });
+    }
+
+    /**
+     * Returns a step that derives any number of rows from each row, such as those of an index. If several rows derive the
+     * same key, the value of the last one in the order of {@code from} counts.
+     *
+     * @param to a table that is empty, or is dropped in the same version. With the name of {@code from}, the derived rows
+     *     replace that table, for example to change keys or to leave rows out
+     */
+    public static <K, V, L, W> MigrationStep fill(
+            int version, Table<K, V> from, Table<L, W> to, BiFunction<? super K, ? super V, Map<L, W>> derivation) {
+        Objects.requireNonNull(derivation);
+        return new MigrationStep(version, Objects.requireNonNull(from), to, false, (key, value) -> {
+            Map.Entry<K, V> row = from.decode(Map.entry(key, value));
+            List<Row> rows = new ArrayList<>();
+            derivation
+                    .apply(row.getKey(), row.getValue())
+                    .forEach((newKey, newValue) -> rows.add(new Row(to.encodeKey(newKey), to.encodeValue(newValue))));
+            rows.sort(null);
+            return rows;
+        });
+    }
+
+    /** Returns a step that removes all rows of a table, and frees their files. Other steps of the version may read it. */
+    public static MigrationStep drop(int version, Table<?, ?> table) {
+        return new MigrationStep(version, null, table, false, (key, value) -> List.of());
+    }
+
+    /** Checks the steps of a state machine with these tables, and groups them. */
+    static Map<Integer, List<MigrationStep>> byVersion(List<MigrationStep> steps, Set<String> tables) {
+        Set<String> written = new HashSet<>();
+        for (MigrationStep step : steps) {
+            if (step.source == null) {
+                continue;
+            }
+            if (!tables.contains(step.source.name()) || !tables.contains(step.target.name())) {
+                throw new IllegalArgumentException(step + " uses a table that was not passed to the constructor");
+            } else if (!written.add(step.version + " " + step.target)) {
+                throw new IllegalArgumentException(step + " writes the same table as another step of its version");
+            }
+        }
+        return steps.stream().collect(Collectors.groupingBy(step -> step.version));
+    }
+
+    /** Null if the step drops its target. */
+    @Nullable
+    Table<?, ?> source() {
+        return source;
+    }
+
+    Table<?, ?> target() {
+        return target;
+    }
+
+    boolean keepsKeys() {
+        return keepsKeys;
+    }
+
+    /** Runs the application's function on a stored row. */
+    List<Row> derive(byte[] key, byte[] value) {
+        try {
+            return function.apply(key, value);
+        } catch (Exception e) {
+            throw new IllegalStateException(this + " threw for the key " + Bytes.wrap(key) + ": " + e, e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        String tables =
+                source == null ? "drop(" + version : (keepsKeys ? "convert(" : "fill(") + version + ", " + source;
+        return tables + ", " + target + ")";
+    }
+}

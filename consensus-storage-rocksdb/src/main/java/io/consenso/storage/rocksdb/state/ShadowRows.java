@@ -1,0 +1,122 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.Effects;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes what one pass of a migration derives from the rows of its source.
+ *
+ * <p>If the pass makes new keys, it also stores the keys that each source row has derived, and its <em>claim</em> on each
+ * of them. So the rows of a former value can be removed without the application's function, which may have been corrected
+ * since. A key stays while any source row claims it, and has the value of the highest one.
+ */
+final class ShadowRows {
+    private static final int DERIVED_KEYS = 'k';
+    private static final int CLAIM = 'c';
+
+    private final IndexedBatch batch;
+    private final int number;
+    private final boolean keepsKeys;
+    private final String shadow;
+    private final Bytes putMark;
+    private final Bytes deleteMark;
+
+    ShadowRows(IndexedBatch batch, int number, MigrationLayout.Pass pass) {
+        this.batch = batch;
+        this.number = number;
+        keepsKeys = pass.keepsKeys();
+        shadow = pass.shadow();
+        putMark = Bytes.ofUtf8("+" + shadow);
+        deleteMark = Bytes.ofUtf8("-" + shadow);
+    }
+
+    /** Returns whether anything is derived from this key. */
+    boolean has(byte[] source) {
+        return (keepsKeys ? batch.get(shadow, source) : batch.get(ColumnFamilies.WORK, keysOf(source))) != null;
+    }
+
+    /** Adds the rows of a source key that is higher than all earlier ones. */
+    void add(byte[] source, List<Row> rows, Effects digest) {
+        for (Row row : rows) {
+            write(row.key, row.value, digest);
+            if (!keepsKeys) {
+                batch.put(ColumnFamilies.WORK, claim(row.key, source), row.value);
+            }
+        }
+        if (!keepsKeys && !rows.isEmpty()) {
+            storeKeys(source, rows);
+        }
+    }
+
+    /** Replaces the rows of a source key. */
+    void replace(byte[] source, List<Row> rows, Effects digest) {
+        if (keepsKeys) {
+            write(source, rows.isEmpty() ? null : rows.get(0).value, digest);
+            return;
+        }
+        Set<Row> changed = storedKeys(source);
+        rows.forEach(changed::remove);
+        changed.forEach(gone -> batch.put(ColumnFamilies.WORK, claim(gone.key, source), null));
+        for (Row row : rows) {
+            byte[] claim = claim(row.key, source);
+            if (!Arrays.equals(batch.get(ColumnFamilies.WORK, claim), row.value)) {
+                batch.put(ColumnFamilies.WORK, claim, row.value);
+                changed.add(row);
+            }
+        }
+        if (!changed.isEmpty()) {
+            storeKeys(source, rows);
+            changed.forEach(row -> write(row.key, highestClaim(row.key), digest));
+        }
+    }
+
+    private byte @Nullable [] highestClaim(byte[] key) {
+        return batch.scan(
+                        ColumnFamilies.WORK,
+                        KeyRange.prefix(claim(key, new byte[0])).descending())
+                .findFirst()
+                .map(Map.Entry::getValue)
+                .orElse(null);
+    }
+
+    private Set<Row> storedKeys(byte[] source) {
+        Set<Row> keys = new TreeSet<>();
+        byte[] stored = batch.get(ColumnFamilies.WORK, keysOf(source));
+        for (ByteBuffer in = ByteBuffer.wrap(stored == null ? new byte[0] : stored); in.hasRemaining(); ) {
+            keys.add(new Row(Fields.readBytes(in), null));
+        }
+        return keys;
+    }
+
+    private void storeKeys(byte[] source, List<Row> rows) {
+        var keys = new Fields();
+        rows.forEach(row -> keys.bytes(row.key));
+        batch.put(ColumnFamilies.WORK, keysOf(source), rows.isEmpty() ? null : keys.toArray());
+    }
+
+    private void write(byte[] key, byte @Nullable [] value, Effects digest) {
+        batch.put(shadow, key, value);
+        digest.digest(value == null ? deleteMark : putMark);
+        digest.digest(Bytes.wrap(key));
+        if (value != null) {
+            digest.digest(Bytes.wrap(value));
+        }
+    }
+
+    private byte[] keysOf(byte[] source) {
+        return new Fields().number(DERIVED_KEYS).number(number).raw(source).toArray();
+    }
+
+    private byte[] claim(byte[] key, byte[] source) {
+        return new Fields().number(CLAIM).number(number).bytes(key).raw(source).toArray();
+    }
+}
