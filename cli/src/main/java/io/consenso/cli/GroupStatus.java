@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.cli;
 
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.client.Admin;
 import io.consenso.client.MemberDetails;
 import io.consenso.client.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +43,8 @@ record GroupStatus(String group, List<Row> members) {
             String health,
             List<Divergences.Report> divergences,
             @Nullable String advice,
-            @Nullable Integer toleratedFailures) {
+            @Nullable Integer toleratedFailures,
+            @Nullable String migration) {
         static Row of(MemberDetails details) {
             MemberStatus status = details.status();
             return new Row(
@@ -56,11 +59,12 @@ record GroupStatus(String group, List<Row> members) {
                             .map(found -> Divergences.Report.of(found, status.id()))
                             .toList(),
                     details.advice().orElse(null),
-                    details.toleratedFailures().stream().boxed().findAny().orElse(null));
+                    details.toleratedFailures().stream().boxed().findAny().orElse(null),
+                    details.migration().map(MigrationStatus::toString).orElse(null));
         }
 
         static Row silent(PeerId id) {
-            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null);
+            return new Row(id.value(), "unknown", null, null, null, null, "no answer", List.of(), null, null, null);
         }
 
         List<String> cells() {
@@ -113,6 +117,11 @@ record GroupStatus(String group, List<Row> members) {
                 .filter(Objects::nonNull)
                 .min(Integer::compare)
                 .ifPresent(count -> lines.add("Further failures that the group tolerates: " + count));
+        // Only the leader knows of a failed step.
+        members.stream()
+                .filter(row -> row.migration() != null)
+                .max(Comparator.comparing(row -> row.role().equals("leader")))
+                .ifPresent(row -> lines.add(row.id() + " reports the " + row.migration()));
         advisers().forEach((advice, ids) -> lines.add("Advice of " + String.join(", ", ids) + ": " + advice));
         return lines;
     }

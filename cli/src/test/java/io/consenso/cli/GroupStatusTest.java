@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupStatusTest {
     private static GroupStatus.Row row(String id, String role, String health, @Nullable Integer tolerated) {
-        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated);
+        return new GroupStatus.Row(id, role, 1L, 2L, 2L, 0L, health, List.of(), "start d", tolerated, null);
     }
 
     @Test
@@ -28,6 +28,18 @@ class GroupStatusTest {
                 .hasSize(7)
                 .endsWith("Further failures that the group tolerates: 0", "Advice of a, b: start d");
         assertThat(status.exitCode()).isEqualTo(Consenso.DEGRADED);
+    }
+
+    @Test
+    void theLeaderReportsTheMigration() {
+        String stopped = "migration to version 2: 5 rows done; stopped: no";
+        GroupStatus status = new GroupStatus(
+                "kv",
+                List.of(
+                        new GroupStatus.Row("a", "follower", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, "other"),
+                        new GroupStatus.Row("b", "leader", 1L, 2L, 2L, 0L, "ready", List.of(), null, null, stopped)));
+
+        assertThat(status.lines()).hasSize(4).endsWith("b reports the " + stopped);
     }
 
     @Test
