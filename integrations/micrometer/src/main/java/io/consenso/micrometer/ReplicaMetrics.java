@@ -3,6 +3,7 @@
 package io.consenso.micrometer;
 
 import io.consenso.Divergence;
+import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
@@ -95,6 +96,13 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         meters.counter("dropped.frames", "Frames that were invalid or found no room", Status::framesDropped);
         meters.timer("fsync", "Synced writes of the node", Status::fsync);
         meters.timer("apply", "Log entries in the state machine", Status::apply);
+        meters.migration("version", "The version to which the state migrates, or 0", MigrationStatus::version);
+        meters.migration("rows.done", "The rows that the migration has covered", MigrationStatus::rowsDone);
+        meters.migration("rows.left", "An estimate of the rows that remain", MigrationStatus::rowsLeft);
+        meters.migration(
+                "stopped",
+                "1 while the migration cannot advance",
+                status -> status.problem().isPresent() ? 1 : 0);
     }
 
     private long divergedIndex(Replica one) {
@@ -127,6 +135,13 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
 
         void gauge(String name, String description, ToLongFunction<Status> value) {
             number(name, description, one -> value.applyAsLong(one.status()));
+        }
+
+        void migration(String name, String description, ToLongFunction<MigrationStatus> value) {
+            number(
+                    "migration." + name,
+                    description,
+                    one -> one.migration().map(value::applyAsLong).orElse(0L));
         }
 
         void number(String name, String description, ToLongFunction<Replica> value) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.MigratingState;
 import io.consenso.PeerId;
+import io.consenso.forwarding.ForwardingState;
 import io.consenso.raft.Raft;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.Simulation;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +77,52 @@ class ReplicaMetricsTest {
         simulation.network().isolate(leader);
         simulation.run(Duration.ofSeconds(5));
         assertThat(values("tolerated.failures", "advice")).containsExactly(Double.NaN, 1.0);
+    }
+
+    /** The first part covers three rows, and the second one cannot be planned. */
+    private static final class Stuck extends ForwardingState implements MigratingState {
+        private boolean hasPart;
+
+        Stuck() {
+            super(new RegisterMachine());
+        }
+
+        @Override
+        public Set<Integer> migrationVersions() {
+            return Set.of(2);
+        }
+
+        @Override
+        public Part planPart(int version, int rowsMax) {
+            if (hasPart) {
+                throw new IllegalStateException("stuck");
+            }
+            return new Part(Bytes.EMPTY, 3, 7);
+        }
+
+        @Override
+        public void applyPart(int version, Bytes changes) {
+            hasPart = true;
+        }
+    }
+
+    @Test
+    void aMigrationShowsItsProgressAndItsFailure() {
+        String[] names = {"migration.version", "migration.rows.done", "migration.rows.left", "migration.stopped"};
+        assertThat(values(names)).containsOnly(0.0);
+        metrics.close();
+
+        try (var other = new Simulation(2)) {
+            SimulatedCluster<Stuck> stuck = SimulatedCluster.of(other, Raft.engine(), 1, Stuck::new)
+                    .options(ReplicaOptions.builder().version(2).build())
+                    .start();
+            PeerId only = stuck.awaitLeader(Duration.ofSeconds(10));
+            new ReplicaMetrics(stuck.replica(only).orElseThrow(), "stuck", leader).bindTo(registry);
+            other.run(Duration.ofSeconds(5));
+
+            assertThat(values(names)).containsExactly(2.0, 3.0, 7.0, 1.0);
+            assertThat(values("ready")).containsExactly(1.0);
+        }
     }
 
     @Test

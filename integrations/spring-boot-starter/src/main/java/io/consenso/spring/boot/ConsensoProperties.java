@@ -134,6 +134,7 @@ record ConsensoProperties(
      * @param snapshotInterval Time after which a replica takes a snapshot, if it has applied anything.
      * @param compressSnapshots Whether snapshots are compressed. The same on all members.
      * @param preferredLeaders Ids of the members that should lead, the best one first.
+     * @param version Newest version of commands and state that the state machines of the application understand.
      * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
      */
     record Replica(
@@ -145,6 +146,7 @@ record ConsensoProperties(
             @DefaultValue("1h") Duration snapshotInterval,
             @DefaultValue("false") boolean compressSnapshots,
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> preferredLeaders,
+            @DefaultValue("1") int version,
             @Nullable Integer libraryVersion) {}
 
     /**

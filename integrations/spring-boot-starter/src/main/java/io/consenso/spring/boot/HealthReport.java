@@ -52,6 +52,7 @@ record HealthReport(String status, Map<String, Object> details) {
                 status.membership().voters().stream().map(PeerId::value).toList());
         details.put("appliedIndex", status.appliedIndex());
         replica.toleratedFailures().ifPresent(count -> details.put("toleratedFailures", count));
+        replica.migration().ifPresent(migration -> details.put("migration", migration.toString()));
         replica.health().problem().ifPresent(problem -> details.put("problem", problem));
         replica.advice().ifPresent(advice -> details.put("advice", advice));
         return details;

@@ -48,6 +48,7 @@ record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectPr
                 .pendingMax(replica.pendingMax(), replica.pendingBytesMax().toBytes())
                 .snapshotEvery(
                         replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
+                .version(replica.version())
                 .compressSnapshots(replica.compressSnapshots());
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
         return StartFailure.checking("An option under consenso", options::build);
@@ -56,6 +57,9 @@ record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectPr
     /** Applies the customizers to a replica that has all other settings. */
     Replica.Builder customized(String group, Replica.Builder replica, ReplicaOptions options) {
         ReplicaOptions.Builder changed = options.toBuilder();
+        if (!beans.isOfApplication(group)) {
+            changed.version(ReplicaOptions.defaults().version());
+        }
         customizers.orderedStream().forEach(customizer -> customizer.customize(group, replica, changed));
         return replica.options(changed.build());
     }

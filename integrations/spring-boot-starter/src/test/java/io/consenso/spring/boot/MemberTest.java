@@ -26,10 +26,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -310,6 +312,21 @@ class MemberTest {
             assertThat(context.getBean(Node.class).transport().frameBytesMax()).isEqualTo(20_000_000);
         }
         assertThat(apps.failure(Tally.class, alone())).contains("customized");
+    }
+
+    @Test
+    void theVersionIsThatOfTheApplicationsGroups() {
+        String[] properties = Stream.concat(Stream.of(alone()), Stream.of("consenso.replica.version=2"))
+                .toArray(String[]::new);
+        try (var context = apps.start(Tally.class, properties)) {
+            Map<String, Replica> groups = context.getBean(Node.class).groups();
+            Apps.eventually(() -> assertThat(groups.values())
+                    .allMatch(replica -> replica.status().version().library() > 1));
+
+            assertThat(groups.get("tally").status().version().application()).isEqualTo(2);
+            assertThat(groups.get("coordination").status().version().application())
+                    .isEqualTo(1);
+        }
     }
 
     static class OnlySchema {
