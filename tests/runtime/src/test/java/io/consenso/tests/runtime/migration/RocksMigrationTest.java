@@ -1,0 +1,119 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.CommandContext;
+import io.consenso.PeerId;
+import io.consenso.ReplicatedState;
+import io.consenso.Schema;
+import io.consenso.storage.rocksdb.state.MigrationStep;
+import io.consenso.storage.rocksdb.state.RocksStateMachine;
+import io.consenso.storage.rocksdb.state.Table;
+import io.consenso.storage.rocksdb.state.TableView;
+import io.consenso.storage.rocksdb.state.Tables;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RocksMigrationTest extends MigrationContract {
+    private static final Table<Long, String> TABLE = Table.of("jobs", Codec.LONG, Codec.UTF8);
+
+    private final List<Jobs> created = new ArrayList<>();
+    private int directoriesFrom = 1;
+
+    /** The application of {@link Build}. The command {@code @} sets a timer that fires every 50 ms. */
+    private final class Jobs extends RocksStateMachine<String, String, Bytes, Bytes> {
+        private final Build build;
+        private int timersFired;
+
+        Jobs(Build build) {
+            super(Schema.of(Codec.UTF8, Codec.BYTES).withQueries(Codec.UTF8), TABLE);
+            this.build = build;
+        }
+
+        @Override
+        protected List<MigrationStep> migrationSteps() {
+            return build.migrations().stream()
+                    .map(version ->
+                            MigrationStep.convert(version, TABLE, TABLE, (id, job) -> build.convert(job, version)))
+                    .toList();
+        }
+
+        @Override
+        protected Bytes apply(String command, Tables tables, CommandContext<String, Bytes> context) {
+            if (command.equals("@")) {
+                timersFired++;
+                context.schedule(command, context.timeMillis() + 50, command);
+            } else {
+                command.lines().map(line -> line.split("=", -1)).forEach(fields -> store(tables, fields));
+            }
+            return Bytes.ofLong(tables.version());
+        }
+
+        private void store(Tables tables, String[] fields) {
+            if (fields[1].isEmpty()) {
+                tables.delete(TABLE, Long.parseLong(fields[0]));
+            } else {
+                tables.put(TABLE, Long.parseLong(fields[0]), build.stored(fields[1], tables.version()));
+            }
+        }
+
+        @Override
+        protected void versionRaised(int raised, Tables tables) {
+            build.onVersion().run();
+        }
+
+        @Override
+        protected Bytes answer(String query, TableView view) {
+            Map<Long, String> jobs = new TreeMap<>();
+            view.scan(TABLE.all()).forEach(row -> jobs.put(row.getKey(), row.getValue()));
+            return Bytes.ofUtf8(view.version() + " " + jobs);
+        }
+
+        @Override
+        public int directoriesFrom() {
+            return directoriesFrom;
+        }
+    }
+
+    @Override
+    ReplicatedState machine(Build build) {
+        var jobs = new Jobs(build);
+        created.add(jobs);
+        return jobs;
+    }
+
+    @AfterEach
+    void closeMachines() {
+        created.forEach(Jobs::close);
+    }
+
+    @Test
+    void streamsContainTheProgress() {
+        directoriesFrom = 9;
+        theMigrationSurvivesCrashesFailOversAndSnapshots();
+        aMemberThatMissedTheEndFetchesTheNewVersion();
+    }
+
+    @Test
+    void timersFireBetweenTheParts() {
+        rowTime = Duration.ofMillis(2);
+        startOld(1, 1);
+        PeerId only = upgrade(2);
+        Jobs jobs = created.get(created.size() - 1);
+        cluster.await(send(only, "@"), SOON);
+
+        run(700);
+
+        assertThat(version(only)).isEqualTo(1);
+        assertThat(jobs.timersFired).isGreaterThan(7);
+    }
+}
