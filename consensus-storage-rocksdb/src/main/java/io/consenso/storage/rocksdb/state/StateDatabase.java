@@ -135,7 +135,7 @@ final class StateDatabase {
     long estimateRows(String family) {
         return call(() -> {
             ColumnFamilyHandle handle = families.find(null, family);
-            return handle == null ? 0L : Math.max(0, db.getLongProperty(handle, "rocksdb.estimate-num-keys"));
+            return handle == null ? 0L : RowEstimate.of(db, handle);
         });
     }
 

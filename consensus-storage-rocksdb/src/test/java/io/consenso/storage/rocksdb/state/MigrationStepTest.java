@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -283,6 +284,16 @@ class MigrationStepTest {
         }
 
         assertThat(machine.canonical()).hasSize(length);
+    }
+
+    @Test
+    void theEstimateCountsTheFilesOfASnapshotAndNewRows() throws IOException {
+        ScriptedMachine machine = open(STEPS);
+        machine.run(tables -> IntStream.range(0, 1_000).forEach(i -> tables.put(A, "k" + i, "")));
+        ScriptedMachine restarted = copy(machine, false, STEPS);
+        restarted.run(tables -> tables.put(A, "new", ""));
+
+        assertThat(restarted.planPart(2, 2).rowsLeft()).isEqualTo(2_000);
     }
 
     @Test
