@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -316,9 +315,7 @@ class MemberTest {
 
     @Test
     void theVersionIsThatOfTheApplicationsGroups() {
-        String[] properties = Stream.concat(Stream.of(alone()), Stream.of("consenso.replica.version=2"))
-                .toArray(String[]::new);
-        try (var context = apps.start(Tally.class, properties)) {
+        try (var context = apps.start(Tally.class, alone(), "consenso.replica.version=2")) {
             Map<String, Replica> groups = context.getBean(Node.class).groups();
             Apps.eventually(() -> assertThat(groups.values())
                     .allMatch(replica -> replica.status().version().library() > 1));
