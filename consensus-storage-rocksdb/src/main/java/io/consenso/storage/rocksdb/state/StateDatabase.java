@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,10 +150,12 @@ final class StateDatabase {
 
     /** Reads a key of a snapshot, or the latest value if that is null. */
     byte @Nullable [] get(@Nullable ReadOptions snapshot, String family, byte[] key) {
-        return this.<byte @Nullable []>call(() -> {
-            ColumnFamilyHandle handle = families.find(snapshot, family);
-            return handle == null ? null : db.get(handle, snapshot == null ? latest : snapshot, key);
-        });
+        return call(() -> {
+                    ColumnFamilyHandle handle = families.find(snapshot, family);
+                    return Optional.ofNullable(
+                            handle == null ? null : db.get(handle, snapshot == null ? latest : snapshot, key));
+                })
+                .orElse(null);
     }
 
     /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more follow. */
