@@ -7,6 +7,7 @@ import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.Effects;
 import io.consenso.Internal;
+import io.consenso.MigratingState;
 import io.consenso.ReplicatedState;
 import io.consenso.StateView;
 import io.consenso.ViewableState;
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
 /** Drives the features of a state as a replica does, but without one. Throws {@link UncheckedIOException}. */
 @Internal
 public final class Standalone implements AutoCloseable {
+    private static final int PARTS_MAX = 100_000;
+    private static final int ROWS_PER_PART = 100;
+
     private final ReplicatedState state;
     private final Optional<DiskState> disk;
     private final Optional<ViewableState> views;
@@ -46,9 +50,25 @@ public final class Standalone implements AutoCloseable {
         }
     }
 
-    /** Lets a version take effect. Throws what the state throws. */
+    /** Lets a version take effect, after all parts of its migration. Throws what the state throws. */
     public void raise(int version) {
+        state.feature(MigratingState.class)
+                .filter(migrating -> migrating.migrationVersions().contains(version))
+                .ifPresent(migrating -> migrate(migrating, version));
         state.versionRaised(version);
+    }
+
+    private void migrate(MigratingState migrating, int version) {
+        migrating.migrationBegan(version);
+        for (int parts = 0; parts < PARTS_MAX; parts++) {
+            MigratingState.Part part = migrating.planPart(version, ROWS_PER_PART);
+            migrating.applyPart(version, part.changes());
+            if (part.rowsLeft() == 0) {
+                return;
+            }
+            entryApplied();
+        }
+        throw new AssertionError("the migration to version " + version + " does not end");
     }
 
     /** Ends a log entry. */

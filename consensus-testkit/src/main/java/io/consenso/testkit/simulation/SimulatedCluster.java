@@ -446,6 +446,7 @@ public final class SimulatedCluster<S extends ReplicatedState> extends Simulated
         for (PeerId peer : peers()) {
             text.append(System.lineSeparator()).append(node(peer));
             replica(peer).ifPresent(replica -> text.append(' ').append(replica.status()));
+            replica(peer).flatMap(Replica::migration).ifPresent(migration -> text.append(" " + migration));
         }
         return text.toString();
     }

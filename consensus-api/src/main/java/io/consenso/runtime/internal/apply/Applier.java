@@ -149,7 +149,7 @@ final class Applier {
             outcomes.stall();
             return;
         }
-        isOnlySeal = batch.blocks().isEmpty() && !batch.seal().isEmpty();
+        isOnlySeal = batch.blocks().isEmpty() && batch.version().isEmpty() && !batch.seal().isEmpty();
         isCheck = batch.isCheck();
         isReplayedCheck = isCheck && outcomes.replay().covers(entry.index(), batch.timeMillis());
         if (effects != null) {

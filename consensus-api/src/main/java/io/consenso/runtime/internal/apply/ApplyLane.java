@@ -269,7 +269,7 @@ public final class ApplyLane {
     private void plan(CompletableFuture<Optional<MigrationPart>> planned) {
         Migrations migrations = features.migrations();
         try {
-            boolean isReady = !isEnding() && !isPaused && !installation.isWaiting() && migrations.isDue();
+            boolean isReady = !isEnding() && !isPaused && !installation.isWaiting() && trust.mayServe() && migrations.isDue();
             planned.complete(isReady ? Optional.of(migrations.plan(position.index())) : Optional.empty());
         } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             // The state has not changed. If the leader halted, each next one would.

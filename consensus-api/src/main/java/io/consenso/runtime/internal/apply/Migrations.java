@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.Bytes;
 import io.consenso.DiskState;
 import io.consenso.MigratingState;
@@ -34,6 +35,7 @@ public final class Migrations {
 
     private final ReplicaContext context;
     private final ReplicatedState machine;
+    private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
     private final @Nullable MigratingState state;
     private final NavigableSet<Integer> declared;
@@ -48,7 +50,8 @@ public final class Migrations {
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isWatched;
 
-    Migrations(ReplicaContext context, ReplicationStyle replication, @Nullable CommandEffects effects) {
+    Migrations(ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
+        this.outcomes = outcomes;
         this.context = context;
         this.effects = effects;
         machine = replication.state();
@@ -160,8 +163,7 @@ public final class Migrations {
         long start = context.host().nanoTime();
         MigratingState target = state;
         try {
-            withEffects(
-                    () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
+            withEffects("applyPart", () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
         } catch (Exception e) {
             throw halting("applyPart", version, index, "correct it", e);
         }
@@ -181,7 +183,7 @@ public final class Migrations {
         }
         try {
             if (Format.MIGRATIONS.isPartOf(logged)) {
-                withEffects(() -> machine.versionRaised(version));
+                withEffects("versionRaised", () -> machine.versionRaised(version));
             } else {
                 // Older builds leave this call out of the digest.
                 machine.versionRaised(version);
@@ -198,7 +200,7 @@ public final class Migrations {
     }
 
     /** Runs a call whose effects and writes enter the digest. If it throws, the replica halts, so nothing is undone. */
-    private void withEffects(Runnable call) {
+    private void withEffects(String method, Runnable call) {
         if (effects == null) {
             call.run();
             return;
@@ -209,6 +211,7 @@ public final class Migrations {
         } finally {
             effects.end(true);
         }
+        outcomes.endUpgrade(method);
     }
 
     /** Computes the part that may follow this entry. Throws what the application throws. */

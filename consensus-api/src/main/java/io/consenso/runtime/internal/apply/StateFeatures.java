@@ -42,7 +42,7 @@ public final class StateFeatures {
         check = new StateCheck(context, state, views, events);
         this.alarm = alarm;
         try {
-            migrations = new Migrations(context, replication, effects);
+            migrations = new Migrations(context, replication, outcomes, effects);
         } catch (Throwable t) {
             if (effects != null) {
                 effects.feed().close();

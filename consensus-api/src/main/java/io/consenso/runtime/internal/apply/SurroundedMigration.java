@@ -9,27 +9,27 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Makes the calls of a migration in the {@link Surroundings} of the application. */
-record SurroundedMigration(MigratingState state, Surroundings surroundings) implements MigratingState {
+record SurroundedMigration(MigratingState state, SurroundedState<?> owner) implements MigratingState {
     /** {@code start()} calls this method and {@link #migrationBegan} on the thread of the application. */
     @Override
     public Set<Integer> migrationVersions() {
         Set<Integer> versions = new HashSet<>();
-        surroundings.runKeepingInterrupt(() -> versions.addAll(state.migrationVersions()));
+        owner.surroundings.runKeepingInterrupt(() -> versions.addAll(state.migrationVersions()));
         return versions;
     }
 
     @Override
     public void migrationBegan(int version) {
-        surroundings.runKeepingInterrupt(() -> state.migrationBegan(version));
+        owner.surroundings.runKeepingInterrupt(() -> state.migrationBegan(version));
     }
 
     @Override
     public Part planPart(int version, int rowsMax) {
-        return surroundings.call(() -> state.planPart(version, rowsMax));
+        return owner.call(() -> state.planPart(version, rowsMax));
     }
 
     @Override
     public void applyPart(int version, Bytes changes) {
-        surroundings.run(() -> state.applyPart(version, changes));
+        owner.run(() -> state.applyPart(version, changes));
     }
 }

@@ -42,7 +42,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         disk = find(DiskState.class).map(Disk::new);
         views = find(ViewableState.class).map(own -> index -> call(() -> own.view(index)));
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
-        migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, surroundings));
+        migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
     }
 
     private <T> Optional<T> find(Class<T> type) {

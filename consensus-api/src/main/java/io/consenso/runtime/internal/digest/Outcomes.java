@@ -28,6 +28,7 @@ public final class Outcomes {
     private CallDigest calls = new CallsInOrder(digest);
     private boolean hasSeals;
     private boolean hasBegun;
+    private boolean isFirstEntry;
     private boolean hasWarned;
 
     /** @param mismatchChanged called when a seal begins or ends a mismatch */
@@ -96,8 +97,17 @@ public final class Outcomes {
         if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(before))) {
             digest.begin();
         }
+        isFirstEntry = !Format.DIGESTS.isPartOf(before);
         hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
         follow(raised);
+    }
+
+    /** Ends a call for a version. The comparison begins after the call in the entry that begins the first digest. */
+    public void endUpgrade(String method) {
+        if (isFirstEntry) {
+            calls.discard();
+        }
+        calls.end(method);
     }
 
     private void follow(Version group) {

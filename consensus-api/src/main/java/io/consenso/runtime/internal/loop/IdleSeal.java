@@ -34,7 +34,8 @@ final class IdleSeal {
     /** Call it before a poll, if this replica may propose. One that is about to stop does not wait. */
     void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
         if (dueAtNanos != Duty.NEVER && (isStopping || nowNanos >= dueAtNanos)) {
-            boolean isDone = apply.appliedIndex() >= tail.lastIndex()
+            // An entry would outdate the part of a migration that is being planned.
+            boolean isDone = !ordering.isHeld() && apply.appliedIndex() >= tail.lastIndex()
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
                     && !ordering.proposeSeal(engine);
             dueAtNanos = isDone ? Duty.NEVER : nowNanos + WAIT_NANOS;

@@ -290,6 +290,11 @@ public final class Ordering {
         engine.propose(List.of(proposal(payload)));
     }
 
+    /** Does the same for an entry that has outcomes itself, so that a series of them has seals. */
+    void proposeSealing(Engine<?> engine, Bytes payload) {
+        propose(engine, Bytes.concat(List.of(payload, seals.take(apply.appliedIndex()))));
+    }
+
     private long stamp() {
         lastMillis = Math.max(lastMillis, context.host().wallMillis());
         return lastMillis;

@@ -27,16 +27,12 @@ final class ShadowRows {
     private final int number;
     private final boolean keepsKeys;
     private final String shadow;
-    private final Bytes putMark;
-    private final Bytes deleteMark;
 
     ShadowRows(IndexedBatch batch, int number, MigrationLayout.Pass pass) {
         this.batch = batch;
         this.number = number;
         keepsKeys = pass.keepsKeys();
         shadow = pass.shadow();
-        putMark = Bytes.ofUtf8("+" + shadow);
-        deleteMark = Bytes.ofUtf8("-" + shadow);
     }
 
     /** Returns whether anything is derived from this key. */
@@ -105,11 +101,7 @@ final class ShadowRows {
 
     private void write(byte[] key, byte @Nullable [] value, Effects digest) {
         batch.put(shadow, key, value);
-        digest.digest(value == null ? deleteMark : putMark);
-        digest.digest(Bytes.wrap(key));
-        if (value != null) {
-            digest.digest(Bytes.wrap(value));
-        }
+        digest.digestRow(shadow, Bytes.wrap(key), value == null ? null : Bytes.wrap(value));
     }
 
     private byte[] keysOf(byte[] source) {

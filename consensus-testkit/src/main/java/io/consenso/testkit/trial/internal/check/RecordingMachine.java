@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial.internal.check;
 
 import io.consenso.Bytes;
+import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -159,6 +160,11 @@ public final class RecordingMachine implements StateMachine {
     }
 
     @Override
+    public Optional<Codec<?>> admissionCodec() {
+        return machine.admissionCodec();
+    }
+
+    @Override
     public Bytes query(Bytes query) {
         return machine.query(query);
     }
@@ -220,6 +226,13 @@ public final class RecordingMachine implements StateMachine {
         public void digest(Bytes change) {
             ofReplica.digest(change);
             writes.put(writes.size(), Decoding.raw(change));
+        }
+
+        @Override
+        public void digestRow(String table, Bytes key, @Nullable Bytes value) {
+            ofReplica.digestRow(table, key, value);
+            String content = value == null ? "nothing" : Decoding.raw(value);
+            writes.put(List.of(table, key), table + "[" + Decoding.raw(key) + "] = " + content);
         }
 
         boolean hasEventsOrTimers() {

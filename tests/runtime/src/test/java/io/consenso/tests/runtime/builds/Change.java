@@ -18,6 +18,12 @@ enum Change {
     /** As {@link #CENTS}, but cannot decode the rows that it has converted. */
     UNREADABLE_CENTS,
 
+    /** As {@link #CENTS}, but a migration converts the rows. */
+    MIGRATION,
+
+    /** As {@link #MIGRATION}, but its step throws. */
+    STUCK_MIGRATION,
+
     /** The codec has another name for a deposit. */
     RENAMED_COMMAND,
 
@@ -43,6 +49,14 @@ enum Change {
     FORGETFUL_RESTORE;
 
     boolean hasCents() {
-        return this == CENTS || this == LARGE_CONVERSION || this == NO_CONVERSION || this == UNREADABLE_CENTS;
+        return this == CENTS
+                || this == LARGE_CONVERSION
+                || this == NO_CONVERSION
+                || this == UNREADABLE_CENTS
+                || migrates();
+    }
+
+    boolean migrates() {
+        return this == MIGRATION || this == STUCK_MIGRATION;
     }
 }

@@ -112,6 +112,13 @@ class ReleaseSamplesTest {
     }
 
     @Test
+    void aMigrationPassesUnlessItsStepThrows() {
+        committed(Home.ROCKSDB).verify(Home.ROCKSDB.build(2, Change.MIGRATION));
+        assertThatThrownBy(() -> committed(Home.ROCKSDB).verify(Home.ROCKSDB.build(2, Change.STUCK_MIGRATION)))
+                .hasMessageContainingAll("does not reach version 2", "no rate");
+    }
+
+    @Test
     void aLaterTimerFails() {
         assertThatThrownBy(() -> committed(Home.HEAP).verify(Home.HEAP.build(1, Change.LATER_TIMER)))
                 .hasMessageContainingAll("for 1767225600700", "for 1767225600701");

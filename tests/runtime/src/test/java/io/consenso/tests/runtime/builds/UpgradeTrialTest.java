@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +101,15 @@ class UpgradeTrialTest {
                         Raft.engine(), Home.HEAP.build(1, Change.NONE), Home.ROCKSDB.build(2, Change.MOVED_TO_DISK)))
                 .workload(requests());
         assertThat(passes(trial, SEEDS).effects()).containsKey("runs with a state in files");
+    }
+
+    @Test
+    void aMigrationPassesUnlessItsStepThrows() {
+        assertThat(passes(upgrade(Home.ROCKSDB, 2, Change.MIGRATION), SEEDS).applied())
+                .isPositive();
+        assertThatThrownBy(
+                        () -> upgrade(Home.ROCKSDB, 2, Change.STUCK_MIGRATION).runOnce(1))
+                .hasMessageContainingAll("does not reach version 2", "no rate");
     }
 
     @Test
@@ -188,7 +196,6 @@ class UpgradeTrialTest {
         assertThatThrownBy(() -> passes(trial, 8)).hasMessageContainingAll("\"PAY_IN w0 1\"", "the old build on n");
     }
 
-    @Disabled("The digest of the replicas depends on the order of the effects of a command.")
     @Test
     void effectsInAnotherOrderPass() {
         Trial<?> trial = small(Trial.ofUpgrade(
@@ -199,7 +206,6 @@ class UpgradeTrialTest {
         assertThat(passes(trial, SEEDS).effects().get("timers fired")).isPositive();
     }
 
-    @Disabled("The digest of the replicas depends on the order of the writes of a command.")
     @Test
     void swappedPutsPass() {
         assertThat(passes(upgrade(Home.ROCKSDB, 1, Change.SWAPPED_PUTS), SEEDS).effects())

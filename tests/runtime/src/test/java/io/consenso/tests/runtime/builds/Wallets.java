@@ -9,6 +9,7 @@ import io.consenso.ConsensusException;
 import io.consenso.Schema;
 import io.consenso.StateMachine;
 import io.consenso.TypedStateMachine;
+import io.consenso.storage.rocksdb.state.MigrationStep;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableLoader;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -152,6 +154,17 @@ final class Wallets {
             return change.hasCents() && view.version() >= 2
                     ? view.get(CENTS, wallet).orElse(0L)
                     : 100 * view.get(euros, wallet).orElse(0L);
+        }
+
+        @Override
+        protected List<MigrationStep> migrationSteps() {
+            MigrationStep fill = MigrationStep.fill(2, EUROS, CENTS, (wallet, amount) -> {
+                if (change == Change.STUCK_MIGRATION) {
+                    throw new IllegalStateException("no rate");
+                }
+                return Map.of(wallet, 100 * amount);
+            });
+            return change.migrates() ? List.of(fill, MigrationStep.drop(2, EUROS)) : List.of();
         }
 
         @Override
