@@ -97,7 +97,11 @@ record GroupStatus(String group, List<Row> members) {
         if (members.stream().noneMatch(row -> row.role().equals("leader"))) {
             return Consenso.FAILED;
         }
-        return members.stream().allMatch(row -> row.health().equals(READY) && row.divergences().isEmpty()) ? 0 : Consenso.DEGRADED;
+        return members.stream()
+                        .allMatch(row ->
+                                row.health().equals(READY) && row.divergences().isEmpty())
+                ? 0
+                : Consenso.DEGRADED;
     }
 
     List<String> lines() {

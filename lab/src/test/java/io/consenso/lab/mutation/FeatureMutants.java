@@ -203,12 +203,54 @@ final class FeatureMutants {
 
     private static List<Mutant> seals() {
         return List.of(
-                mutant("seal-not-compared", "A replica compares its outcomes with the seals.", "Outcomes", "seals.check(seal);", "").foundBy("SealTest#theMessageShowsTheRowThatDiffers"),
-                mutant("idle-end-not-sealed", "An idle leader seals its last outcomes.", "IdleSeal", "&& !ordering.proposeSeal(engine)", "").foundBy("SealTest#aSoleMemberStops"),
-                mutant("sealed-before-compared", "A leader seals only after it has applied the seals of earlier leaders.", "Seals", "appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) &&", "").foundBy("SealTest#aSoleMemberStopsInMultiPaxos"),
-                mutant("replays-outvote", "Replays alone are no majority.", "Opinions", "(countsReplays || !report.getReplays())", "true").foundBy("SealTest#twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog"),
-                mutant("copy-votes", "A copy is no second opinion.", "Opinions", "reportOf(member).getCopiedAt() == 0", "true").foundBy("DisputeTest#aCopyThatNoCheckHasConfirmedIsNoSecondOpinionOnTheState"),
-                mutant("disputed-state-given", "A disputed replica gives no snapshots.", "DigestComparison", "features.outcomes().trust().isUndisputed()", "true").foundBy("DisputeTest#aCopyIsNoSecondOpinionAndHealthShowsTheDifference"),
-                mutant("verdict-not-stored", "A verdict outlives restarts.", "Dispute", "stored.setVerdict(lost.map(Dispute::encode));", "").foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"));
+                mutant(
+                                "seal-not-compared",
+                                "A replica compares its outcomes with the seals.",
+                                "Outcomes",
+                                "seals.check(seal);",
+                                "")
+                        .foundBy("SealTest#theMessageShowsTheRowThatDiffers"),
+                mutant(
+                                "idle-end-not-sealed",
+                                "An idle leader seals its last outcomes.",
+                                "IdleSeal",
+                                "&& !ordering.proposeSeal(engine)",
+                                "")
+                        .foundBy("SealTest#aSoleMemberStops"),
+                mutant(
+                                "sealed-before-compared",
+                                "A leader seals only after it has applied the seals of earlier leaders.",
+                                "Seals",
+                                "appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) &&",
+                                "")
+                        .foundBy("SealTest#aSoleMemberStopsInMultiPaxos"),
+                mutant(
+                                "replays-outvote",
+                                "Replays alone are no majority.",
+                                "Opinions",
+                                "(countsReplays || !report.getReplays())",
+                                "true")
+                        .foundBy("SealTest#twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog"),
+                mutant(
+                                "copy-votes",
+                                "A copy is no second opinion.",
+                                "Opinions",
+                                "reportOf(member).getCopiedAt() == 0",
+                                "true")
+                        .foundBy("DisputeTest#aCopyThatNoCheckHasConfirmedIsNoSecondOpinionOnTheState"),
+                mutant(
+                                "disputed-state-given",
+                                "A disputed replica gives no snapshots.",
+                                "DigestComparison",
+                                "features.outcomes().trust().isUndisputed()",
+                                "true")
+                        .foundBy("DisputeTest#aCopyIsNoSecondOpinionAndHealthShowsTheDifference"),
+                mutant(
+                                "verdict-not-stored",
+                                "A verdict outlives restarts.",
+                                "Dispute",
+                                "stored.setVerdict(lost.map(Dispute::encode));",
+                                "")
+                        .foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"));
     }
 }

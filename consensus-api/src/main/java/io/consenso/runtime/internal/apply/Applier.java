@@ -124,7 +124,8 @@ final class Applier {
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
         sessions.restore(header);
-        outcomes.restore(index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
+        outcomes.restore(
+                index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
         if (effects != null) {
             effects.restore(header, index);
         } else if (header.getTimersCount() > 0) {
@@ -149,7 +150,9 @@ final class Applier {
             outcomes.stall();
             return;
         }
-        isOnlySeal = batch.blocks().isEmpty() && batch.version().isEmpty() && !batch.seal().isEmpty();
+        isOnlySeal = batch.blocks().isEmpty()
+                && batch.version().isEmpty()
+                && !batch.seal().isEmpty();
         isCheck = batch.isCheck();
         isReplayedCheck = isCheck && outcomes.replay().covers(entry.index(), batch.timeMillis());
         if (effects != null) {

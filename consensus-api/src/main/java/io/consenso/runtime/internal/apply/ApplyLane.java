@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.digest.Outcomes;
-import io.consenso.runtime.internal.digest.Replay;
-import io.consenso.runtime.internal.digest.Trust;
 import io.consenso.ConsensusException;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
@@ -13,6 +10,9 @@ import io.consenso.SnapshotMeta;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.InvariantViolation;
+import io.consenso.runtime.internal.digest.Outcomes;
+import io.consenso.runtime.internal.digest.Replay;
+import io.consenso.runtime.internal.digest.Trust;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Histogram;
@@ -144,7 +144,10 @@ public final class ApplyLane {
 
     private boolean mayCapture() {
         boolean isOver = stopped || (closing && !capture.isLastWanted());
-        return !isOver && position.index() > 0 && !features.check().holdsSnapshot() && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested());
+        return !isOver
+                && position.index() > 0
+                && !features.check().holdsSnapshot()
+                && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested());
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
@@ -269,7 +272,8 @@ public final class ApplyLane {
     private void plan(CompletableFuture<Optional<MigrationPart>> planned) {
         Migrations migrations = features.migrations();
         try {
-            boolean isReady = !isEnding() && !isPaused && !installation.isWaiting() && trust.mayServe() && migrations.isDue();
+            boolean isReady =
+                    !isEnding() && !isPaused && !installation.isWaiting() && trust.mayServe() && migrations.isDue();
             planned.complete(isReady ? Optional.of(migrations.plan(position.index())) : Optional.empty());
         } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             // The state has not changed. If the leader halted, each next one would.

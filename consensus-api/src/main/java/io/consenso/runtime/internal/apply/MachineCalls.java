@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.request.Admission;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.Reply;
 import io.consenso.spi.Entry;
 import java.util.Objects;
@@ -28,10 +28,7 @@ final class MachineCalls {
     private boolean hasRejected;
 
     MachineCalls(
-            ReplicaContext context,
-            ReplicationStyle replication,
-            Outcomes outcomes,
-            @Nullable CommandEffects effects) {
+            ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
         this.context = context;
         this.replication = replication;
         this.outcomes = outcomes;
@@ -67,7 +64,10 @@ final class MachineCalls {
         Reply reply = call(command, companion);
         outcomes.calls().end(command.payload(), reply);
         // Timers have no session, and are not checked before they enter the log.
-        if (reply.isRejection() && hasAdmission && command.session() != 0 && reply.bytes().equals(Admission.REFUSAL)) {
+        if (reply.isRejection()
+                && hasAdmission
+                && command.session() != 0
+                && reply.bytes().equals(Admission.REFUSAL)) {
             outcomes.undecodable(command);
         }
         return reply;

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.Bytes;
 import io.consenso.DiskState;
 import io.consenso.MigratingState;
 import io.consenso.MigrationStatus;
 import io.consenso.ReplicatedState;
 import io.consenso.Version;
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.internal.wire.MigrationCodec;
@@ -50,7 +50,8 @@ public final class Migrations {
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isWatched;
 
-    Migrations(ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
+    Migrations(
+            ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
         this.outcomes = outcomes;
         this.context = context;
         this.effects = effects;
@@ -163,7 +164,9 @@ public final class Migrations {
         long start = context.host().nanoTime();
         MigratingState target = state;
         try {
-            withEffects("applyPart", () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
+            withEffects(
+                    "applyPart",
+                    () -> target.applyPart(version, Bytes.wrap(part.getChanges().toByteArray())));
         } catch (Exception e) {
             throw halting("applyPart", version, index, "correct it", e);
         }

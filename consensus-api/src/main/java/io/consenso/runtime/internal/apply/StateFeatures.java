@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.apply;
 
-import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.ConsensusException;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.ReplicatedState;
 import io.consenso.ViewableState;
+import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.digest.RunningDigest;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.node.ReplicaContext;
@@ -28,7 +28,12 @@ public final class StateFeatures {
     private final Migrations migrations;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
-    StateFeatures(ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, TimerAlarm alarm, StateCheck.Events events) {
+    StateFeatures(
+            ReplicaContext context,
+            ReplicationStyle replication,
+            Outcomes outcomes,
+            TimerAlarm alarm,
+            StateCheck.Events events) {
         this.outcomes = outcomes;
         ReplicatedState state = replication.state();
         Optional<EffectSource> source = state.feature(EffectSource.class);

@@ -50,7 +50,9 @@ final class DifferenceText {
 
     private static String reply(CallOutcome call) {
         Reply reply = call.reply();
-        return reply == null ? "no reply" : (reply.isRejection() ? "the rejection " : "the reply ") + show(reply.bytes());
+        return reply == null
+                ? "no reply"
+                : (reply.isRejection() ? "the rejection " : "the reply ") + show(reply.bytes());
     }
 
     private static String count(int effects) {
@@ -72,7 +74,9 @@ final class DifferenceText {
         String name = ForeignText.line(effect.name(), TEXT_BYTES_MAX);
         return switch (effect.kind()) {
             case EVENT -> "the event" + shown.substring(2);
-            case TIMER -> "the timer " + name + (value == null ? "" : " at " + effect.key().toLong()) + shown;
+            case TIMER ->
+                "the timer " + name
+                        + (value == null ? "" : " at " + effect.key().toLong()) + shown;
             case ROW -> "the row " + show(effect.key()) + " of " + name + shown;
             case CHANGES -> "a value for Effects.digest";
         };

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
-import java.util.function.ToLongFunction;
 import io.consenso.Divergence;
 import io.consenso.PeerId;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides which replicas differ, by one kind of digest. A digest is right if it has, at the same entry, the votes of a
@@ -69,7 +69,8 @@ final class DigestVote {
         Digests own = reports.getOrDefault(self, Digests.NONE);
         return !own.isEmpty()
                 && members.stream()
-                        .map(member -> reports.getOrDefault(member, Digests.NONE).at(own.last()))
+                        .map(member ->
+                                reports.getOrDefault(member, Digests.NONE).at(own.last()))
                         .allMatch(own.at(own.last())::equals);
     }
 

@@ -87,8 +87,10 @@ final class Dispute {
         Mismatch excused = excuse(sides, confirmedAt);
         boolean stops = context.options().haltOnDivergence().orElse(events.hasFeatures());
         boolean isHeld = stops && (lost.isPresent() || (sides.isNewBuild() && sides.isDisputed()));
-        Optional<Mismatch> binding = Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
-        Optional<String> problem = binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(sides, verdicts, opinions));
+        Optional<Mismatch> binding =
+                Optional.ofNullable(mismatch).filter(found -> found.isBinding() && excused == null);
+        Optional<String> problem =
+                binding.map(found -> found.text() + REPLAY_ADVICE).or(() -> problem(sides, verdicts, opinions));
         publish(new Trust.Ruling(excused, isHeld, lost.isPresent(), sides.isNewBuild(), sides.isDisputed(), problem));
         Mismatch open = trust.openMismatch();
         boolean isSettled = settledRounds >= (events.isAlone() ? 1 : ROUNDS_MAX);
@@ -122,7 +124,8 @@ final class Dispute {
         boolean isExcused = found != null
                 && (found.equals(trust.ruling().excused())
                         || confirmedAt >= found.index()
-                        || (!found.isBinding() && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
+                        || (!found.isBinding()
+                                && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
         return isExcused ? found : null;
     }
 

@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
-import io.consenso.ForeignText;
-import io.consenso.runtime.internal.log.StoredState;
-import java.util.stream.LongStream;
 import io.consenso.Divergence;
+import io.consenso.ForeignText;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.Backoff;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         void halt(Throwable cause);
     }
 
-    public DivergenceSearch(ReplicaContext context, Outcomes outcomes, StoredState stored, Sender sender, Events events) {
+    public DivergenceSearch(
+            ReplicaContext context, Outcomes outcomes, StoredState stored, Sender sender, Events events) {
         this.context = context;
         digest = outcomes.digest();
         trust = outcomes.trust();
@@ -248,7 +249,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
             origins = LongStream.concat(origins, LongStream.of(mismatch.index()));
         }
         stored.verdict().ifPresent(opinion::setVerdict);
-        return opinion.setOrigin(opinion.hasVerdict() || opinion.getReplays() ? 0 : origins.min().orElse(0));
+        return opinion.setOrigin(
+                opinion.hasVerdict() || opinion.getReplays() ? 0 : origins.min().orElse(0));
     }
 
     private Set<PeerId> withState(Set<PeerId> peers) {
@@ -265,7 +267,10 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         if (states.isUnanimous(voters) && ownState.last() >= stored.copiedAt()) {
             stored.setCopiedAt(0);
         }
-        opinions.put(context.self(), new Opinions.Opinion(stored.storageId(), context.version(), ownOpinion().build()));
+        opinions.put(
+                context.self(),
+                new Opinions.Opinion(
+                        stored.storageId(), context.version(), ownOpinion().build()));
         opinions.members().retainAll(members);
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
@@ -274,7 +279,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .toList();
         known.stream().filter(divergence -> !before.contains(divergence)).forEach(this::announce);
         // The order of a snapshot's bytes may differ between equal states.
-        boolean trustsStates = isStateCanonical || context.options().haltOnDivergence().orElse(false);
+        boolean trustsStates =
+                isStateCanonical || context.options().haltOnDivergence().orElse(false);
         List<Divergence> certain = known.stream()
                 .filter(verdict -> trustsStates || !verdict.isOfState())
                 .toList();

@@ -54,7 +54,8 @@ final class Opinions {
                 .filter(index -> index > 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        boolean countsReplays = agreeing.stream().anyMatch(member -> reportOf(member).getOverrulesSeal());
+        boolean countsReplays =
+                agreeing.stream().anyMatch(member -> reportOf(member).getOverrulesSeal());
         return agreeing.stream()
                 .map(this::reportOf)
                 .filter(report -> report.getCopiedAt() < origin && (countsReplays || !report.getReplays()))

@@ -103,7 +103,11 @@ final class OutcomeRecorder implements CallDigest {
     public void end(Bytes command, Reply reply) {
         long hash = reply.isRejection() ? 0 : Hashes.add(0, reply.bytes());
         digest.add(hash);
-        keep(command, reply, (short) hash, (long) command.length() + reply.bytes().length());
+        keep(
+                command,
+                reply,
+                (short) hash,
+                (long) command.length() + reply.bytes().length());
     }
 
     @Override

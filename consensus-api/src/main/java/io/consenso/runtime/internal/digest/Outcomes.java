@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
-import io.consenso.Command;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.consenso.Bytes;
+import io.consenso.Command;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the outcomes of the applied entries to the running digest and the seals, as the version of the group demands. Apply
@@ -131,7 +131,9 @@ public final class Outcomes {
      * requested snapshot waits only for committed entries, because a repair may need it before anything can commit.
      */
     public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
-        boolean isReplaying = hasSeals && index < replay.lastIndex() && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
+        boolean isReplaying = hasSeals
+                && index < replay.lastIndex()
+                && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
         return !isReplaying && trust.mayTakeSnapshot();
     }
 

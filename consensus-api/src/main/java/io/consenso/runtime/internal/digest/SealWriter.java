@@ -52,7 +52,9 @@ final class SealWriter {
         List<CallOutcome> calls = entry.calls();
         for (int i = 0; i < calls.size(); i++) {
             CallOutcome call = calls.get(i);
-            if (!reserve(HEAD_BYTES_MAX + wholeBytes + (long) Short.BYTES * call.effects().size())) {
+            if (!reserve(HEAD_BYTES_MAX
+                    + wholeBytes
+                    + (long) Short.BYTES * call.effects().size())) {
                 break;
             }
             wholeBytes -= add(call, wholeBytes);

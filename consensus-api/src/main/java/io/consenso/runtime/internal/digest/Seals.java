@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
-import org.jspecify.annotations.Nullable;
 import io.consenso.Bytes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.log;
 
-import io.consenso.runtime.proto.Verdict;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.consenso.Bytes;
 import io.consenso.ForeignText;
@@ -17,6 +16,7 @@ import io.consenso.runtime.proto.GroupConfig;
 import io.consenso.runtime.proto.Place;
 import io.consenso.runtime.proto.RecordStage;
 import io.consenso.runtime.proto.RuntimeState;
+import io.consenso.runtime.proto.Verdict;
 import io.consenso.spi.Log;
 import java.io.IOException;
 import java.util.Arrays;

@@ -2,28 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.Role;
-import io.consenso.runtime.internal.apply.ApplyLane;
-import io.consenso.runtime.internal.log.StoredState;
-import io.consenso.runtime.proto.CheckReply;
-import java.util.concurrent.CompletableFuture;
 import io.consenso.Bytes;
 import io.consenso.Divergence;
 import io.consenso.Membership;
 import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.StateFeatures;
 import io.consenso.runtime.internal.digest.DigestSamples;
 import io.consenso.runtime.internal.digest.DivergenceSearch;
 import io.consenso.runtime.internal.log.FrameSender;
+import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.DigestSample;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.CheckReply;
 import io.consenso.runtime.proto.DigestReport;
 import io.consenso.spi.MalformedFrameException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +126,10 @@ public final class DigestComparison {
     }
 
     void onReport(PeerId from, Envelope envelope) throws MalformedFrameException {
-        search().onReport(from, envelope, Headers.parse(envelope.content(), DigestReport.parser()).header());
+        search().onReport(
+                        from,
+                        envelope,
+                        Headers.parse(envelope.content(), DigestReport.parser()).header());
     }
 
     private DivergenceSearch search() {
@@ -177,7 +180,9 @@ public final class DigestComparison {
             if (current.progress().role() == Role.LEADER && !operations.isHandingOver() && !voters.isEmpty()) {
                 PeerId successor = voters.get(context.host().random().nextInt(voters.size()));
                 operations.transferLeadership(
-                        successor, new CompletableFuture<>(), context.deadline(context.host().nanoTime()));
+                        successor,
+                        new CompletableFuture<>(),
+                        context.deadline(context.host().nanoTime()));
             }
         }
 

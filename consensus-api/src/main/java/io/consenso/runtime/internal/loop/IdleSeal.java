@@ -35,7 +35,8 @@ final class IdleSeal {
     void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
         if (dueAtNanos != Duty.NEVER && (isStopping || nowNanos >= dueAtNanos)) {
             // An entry would outdate the part of a migration that is being planned.
-            boolean isDone = !ordering.isHeld() && apply.appliedIndex() >= tail.lastIndex()
+            boolean isDone = !ordering.isHeld()
+                    && apply.appliedIndex() >= tail.lastIndex()
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
                     && !ordering.proposeSeal(engine);
             dueAtNanos = isDone ? Duty.NEVER : nowNanos + WAIT_NANOS;

@@ -111,7 +111,8 @@ final class MigrationTurn {
         areCommandsNext = pace.allowsCommandsAfter(
                 part.getRows(), part.getRowsLeft(), context.host().nanoTime() - heldSinceNanos);
         enter(Stage.PROPOSED);
-        ordering.proposeSealing(engine, MigrationCodec.encodeEntry(apply.replication().style(), apply.version(), part));
+        ordering.proposeSealing(
+                engine, MigrationCodec.encodeEntry(apply.replication().style(), apply.version(), part));
     }
 
     private void fail(Throwable cause) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.Bytes;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
@@ -10,6 +9,7 @@ import io.consenso.engine.Progress;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.EntryMaker;
+import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
@@ -371,7 +371,9 @@ public final class Ordering {
                 && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
             bytes += addAwaited(dequeue(), blocks);
         }
-        return blocks.isEmpty() ? Optional.empty() : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
+        return blocks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
     }
 
     /**

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.runtime.internal.node.Duty;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -22,6 +21,7 @@ import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
+import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.runtime.internal.pace.Pacing;

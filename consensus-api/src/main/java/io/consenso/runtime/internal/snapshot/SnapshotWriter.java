@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.snapshot;
 
-import java.util.function.BooleanSupplier;
 import io.consenso.ReplicatedState;
 import io.consenso.SnapshotMeta;
 import io.consenso.runtime.internal.files.CapturedDirectory;
@@ -18,6 +17,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,8 @@ public final class SnapshotWriter {
     private final BooleanSupplier mayReplace;
     private volatile boolean isAbandoned;
 
-    SnapshotWriter(String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks, BooleanSupplier mayReplace) {
+    SnapshotWriter(
+            String name, IntactSnapshots store, Host.Lane lane, Callbacks callbacks, BooleanSupplier mayReplace) {
         this.mayReplace = mayReplace;
         this.name = name;
         this.store = store;

@@ -53,7 +53,10 @@ public final class EntryCodec {
     }
 
     static Bytes encodeAnyForm(Work work) {
-        return encode(EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks(), work.seal());
+        return encode(
+                EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()),
+                work.blocks(),
+                work.seal());
     }
 
     /** Encodes an entry that the leader has prepared. */

@@ -50,7 +50,8 @@ final class PlainEntries {
             header += 2 + size(block);
             commands += block.commands().length();
         }
-        byte[] entry = new byte[Varints.size(header) + header + commands + work.seal().length()];
+        byte[] entry =
+                new byte[Varints.size(header) + header + commands + work.seal().length()];
         int at = put(entry, Varints.put(entry, 0, header), TIME, work.timeMillis());
         if (work.seed() != 0) {
             entry[at++] = SEED;
@@ -133,7 +134,16 @@ final class PlainEntries {
         }
         return isOtherForm || position != headerEnd
                 ? null
-                : new EntryCodec.Batch(time, seed, Style.ACTIVE, 0, Optional.empty(), Optional.empty(), false, blocks, payload.slice(commandsAt));
+                : new EntryCodec.Batch(
+                        time,
+                        seed,
+                        Style.ACTIVE,
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        blocks,
+                        payload.slice(commandsAt));
     }
 
     /** Reads the length of a message, and returns where it ends. */

@@ -81,7 +81,8 @@ final class EntryCodecTest {
         for (int i = 0; i < 64; i++) {
             commands.add(new byte[128]);
         }
-        int encoded = EntryCodec.encode(new Work(System.currentTimeMillis(), 1, List.of(block(1, commands)), Bytes.EMPTY))
+        int encoded = EntryCodec.encode(
+                        new Work(System.currentTimeMillis(), 1, List.of(block(1, commands)), Bytes.EMPTY))
                 .length();
         assertThat(encoded).isLessThan(64 * 130 + 48);
     }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.change;
 
-import java.nio.charset.StandardCharsets;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
@@ -12,6 +11,7 @@ import io.consenso.ViewableState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** A balance. The builds differ only in the command {@code 100}, so that a single entry shows a difference. */

@@ -182,10 +182,10 @@ class DisputeTest extends BuildsTest {
         SimulatedNode process = node(PeerId.of("remote"));
         process.start();
         run(1);
-        CompletableFuture<Long> logged = process.call(() -> Client.open(
-                        process.transport(), GROUP, ClientOptions.defaults(), process.host())
-                .admin()
-                .check());
+        CompletableFuture<Long> logged =
+                process.call(() -> Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host())
+                        .admin()
+                        .check());
         cluster.await(logged, SOON);
     }
 }

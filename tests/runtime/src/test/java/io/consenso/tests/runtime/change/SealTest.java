@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.runtime.change;
 
-import io.consenso.tests.runtime.fixture.Protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.tests.runtime.change.Account.Build;
+import io.consenso.tests.runtime.fixture.Protocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +31,13 @@ class SealTest extends BuildsTest {
         run(10_000);
 
         assertThat(answers).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(cluster.halted()).hasSize(size).allSatisfy((peer, cause) -> assertThat(cause)
-                .hasMessageMatching("the command '100' in entry \\d+ was acknowledged with the reply 101 and 3 changes,"
-                        + " but " + peer + " computes the rejection 'unknown command'; start the build that .*"));
+        assertThat(cluster.halted())
+                .hasSize(size)
+                .allSatisfy((peer, cause) -> assertThat(cause)
+                        .hasMessageMatching(
+                                "the command '100' in entry \\d+ was acknowledged with the reply 101 and 3 changes,"
+                                        + " but " + peer
+                                        + " computes the rejection 'unknown command'; start the build that .*"));
         restart(cluster.peers(), Build.FIRST, 1);
         assertAllServe(101);
     }

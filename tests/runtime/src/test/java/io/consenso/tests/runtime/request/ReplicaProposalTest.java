@@ -286,7 +286,9 @@ class ReplicaProposalTest extends ReplicaTest {
                                     .forEach(i -> answers.add(replica(peer).propose(Bytes.ofLong(i))))));
             run(100);
             assertThat(answers).hasSize(64).allMatch(CompletableFuture::isDone);
-            assertThat(cluster.status(leader).commitIndex() - before).as("with its seal").isEqualTo(2);
+            assertThat(cluster.status(leader).commitIndex() - before)
+                    .as("with its seal")
+                    .isEqualTo(2);
         }
     }
 
