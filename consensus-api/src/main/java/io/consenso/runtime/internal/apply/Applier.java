@@ -64,6 +64,7 @@ final class Applier {
     private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
     private final @Nullable DiskState disk;
+    private final Migrations migrations;
 
     /** The version of the group at the applied position. */
     private volatile Version version = Version.FIRST;
@@ -102,6 +103,7 @@ final class Applier {
         effects = features.effects();
         calls = new MachineCalls(context, replication, outcomes, effects);
         disk = machine.feature(DiskState.class).orElse(null);
+        migrations = features.migrations();
         preparation = replication.newPreparation(sessions, context.options());
     }
 
@@ -117,11 +119,13 @@ final class Applier {
     void restore(SnapshotHeader header, long index) {
         replication.requireSame(header.getStyle(), "the snapshot at " + index);
         raise(EntryCodec.fromProto(header.getVersion()), index);
+        migrations.restore(header, version, index);
         changedAt = header.getChangedAt();
         identity = IdentityCodec.decode(header.getIdentity());
         context.identity().learn(identity.groupId());
         sessions.restore(header);
-        outcomes.restore(index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
+        outcomes.restore(
+                index, header.hasDigest() ? OptionalLong.of(header.getDigest()) : OptionalLong.empty(), version);
         if (effects != null) {
             effects.restore(header, index);
         } else if (header.getTimersCount() > 0) {
@@ -146,14 +150,16 @@ final class Applier {
             outcomes.stall();
             return;
         }
-        isOnlySeal = batch.blocks().isEmpty() && !batch.seal().isEmpty();
+        isOnlySeal = batch.blocks().isEmpty()
+                && batch.version().isEmpty()
+                && !batch.seal().isEmpty();
         isCheck = batch.isCheck();
         isReplayedCheck = isCheck && outcomes.replay().covers(entry.index(), batch.timeMillis());
         if (effects != null) {
             effects.beginEntry(entry.index());
         }
         if (batch.version().isPresent()) {
-            applyVersionAndIdentity(batch, entry.index());
+            applyVersionAndIdentity(batch, entry);
         }
         // An upgrade must not end sessions, so only commands advance the log time.
         long stampedMillis = batch.identity().isPresent() ? 0 : batch.timeMillis();
@@ -245,13 +251,15 @@ final class Applier {
         return identity;
     }
 
-    private void applyVersionAndIdentity(EntryCodec.Batch batch, long atIndex) {
+    private void applyVersionAndIdentity(EntryCodec.Batch batch, Entry entry) throws MalformedFrameException {
+        long atIndex = entry.index();
         // The id of a new group does not outdate an update that its primary has already computed.
         if (!onlyNamesTheGroup(batch)) {
             changedAt = atIndex;
         }
         outcomes.raise(version, version.union(batch.version().orElseThrow()));
         raise(batch.version().orElseThrow(), atIndex);
+        migrations.apply(entry, version);
         batch.identity().ifPresent(logged -> identify(logged, batch.timeMillis(), atIndex));
         wake.run();
     }
@@ -286,18 +294,6 @@ final class Applier {
                     context.name(),
                     version.library(),
                     atIndex);
-        }
-        if (version.application() > before.application()) {
-            LOG.info(
-                    "{}: the group has version {} of the application from entry {} on",
-                    context.name(),
-                    version.application(),
-                    atIndex);
-            try {
-                machine.versionRaised(version.application());
-            } catch (Exception e) {
-                LOG.warn("{}: the state machine's versionRaised() threw at entry {}", context.name(), atIndex, e);
-            }
         }
     }
 
@@ -464,6 +460,7 @@ final class Applier {
         if (identity.groupId() != 0) {
             header.setIdentity(IdentityCodec.encode(identity));
         }
+        migrations.capture(header);
         outcomes.digest().capture().ifPresent(header::setDigest);
         if (effects != null) {
             effects.capture(header);

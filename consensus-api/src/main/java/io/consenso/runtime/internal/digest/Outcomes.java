@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.digest;
 
-import io.consenso.Command;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.consenso.Bytes;
+import io.consenso.Command;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes the outcomes of the applied entries to the running digest and the seals, as the version of the group demands. Apply
@@ -28,6 +28,7 @@ public final class Outcomes {
     private CallDigest calls = new CallsInOrder(digest);
     private boolean hasSeals;
     private boolean hasBegun;
+    private boolean isFirstEntry;
     private boolean hasWarned;
 
     /** @param mismatchChanged called when a seal begins or ends a mismatch */
@@ -96,8 +97,17 @@ public final class Outcomes {
         if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(before))) {
             digest.begin();
         }
+        isFirstEntry = !Format.DIGESTS.isPartOf(before);
         hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
         follow(raised);
+    }
+
+    /** Ends a call for a version. The comparison begins after the call in the entry that begins the first digest. */
+    public void endUpgrade(String method) {
+        if (isFirstEntry) {
+            calls.discard();
+        }
+        calls.end(method);
     }
 
     private void follow(Version group) {

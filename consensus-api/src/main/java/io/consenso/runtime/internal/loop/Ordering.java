@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.Bytes;
 import io.consenso.Role;
 import io.consenso.engine.Engine;
@@ -10,6 +9,7 @@ import io.consenso.engine.Progress;
 import io.consenso.internal.LengthPrefixed;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.EntryMaker;
+import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogMemory;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
@@ -89,6 +89,7 @@ public final class Ordering {
 
     private long lastMillis;
     private long nextProposal = 1;
+    private boolean isHeld;
 
     Ordering(
             ReplicaContext context,
@@ -230,6 +231,20 @@ public final class Ordering {
         }
     }
 
+    /** Sets whether waiting commands are held back. Those that are already in an entry go on. */
+    void hold(boolean holds) {
+        isHeld = holds;
+    }
+
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Returns whether all entries that were begun are in the log. */
+    boolean isDrained() {
+        return entries.isFree() && unaccepted.isEmpty();
+    }
+
     /** Proposes an entry without effect. */
     void proposeEmpty(Engine<?> engine) {
         propose(engine, EntryCodec.encode(setup.style(), apply.version(), Optional.empty(), 0));
@@ -257,7 +272,7 @@ public final class Ordering {
         if (payload.isPresent()) {
             unaccepted.add(proposal(payload.get()));
         }
-        while (inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
+        while (!isHeld && inFlight.size() + unaccepted.size() < ENTRIES_IN_FLIGHT_MAX) {
             payload = entries.next(queue, commitIndex);
             if (payload.isEmpty()) {
                 break;
@@ -273,6 +288,11 @@ public final class Ordering {
     /** Proposes an entry with this payload before all waiting commands. */
     void propose(Engine<?> engine, Bytes payload) {
         engine.propose(List.of(proposal(payload)));
+    }
+
+    /** Does the same for an entry that has outcomes itself, so that a series of them has seals. */
+    void proposeSealing(Engine<?> engine, Bytes payload) {
+        propose(engine, Bytes.concat(List.of(payload, seals.take(apply.appliedIndex()))));
     }
 
     private long stamp() {
@@ -313,7 +333,7 @@ public final class Ordering {
             // The engine has room again after one of its next inputs.
             return false;
         }
-        boolean hasRoom = entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
+        boolean hasRoom = !isHeld && entries.isFree() && inFlight.size() < ENTRIES_IN_FLIGHT_MAX;
         return hasRoom && (!forwarded.isEmpty() || entries.hasLeft() || hasOwn());
     }
 
@@ -351,7 +371,9 @@ public final class Ordering {
                 && (blocks.isEmpty() || bytes + forwarded.element().block().size() <= bytesMax)) {
             bytes += addAwaited(dequeue(), blocks);
         }
-        return blocks.isEmpty() ? Optional.empty() : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
+        return blocks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
     }
 
     /**

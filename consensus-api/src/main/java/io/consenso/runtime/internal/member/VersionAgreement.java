@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 public final class VersionAgreement {
     private final PeerId self;
     private final Version own;
+    private final UnaryOperator<Version> loggable;
     private final Map<PeerId, Version> supported = new HashMap<>();
 
     /** The highest version that this leader has proposed. */
@@ -37,9 +39,11 @@ public final class VersionAgreement {
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
-    public VersionAgreement(PeerId self, Version own) {
+    /** @param loggable lowers a version that all members support to one that may be logged */
+    public VersionAgreement(PeerId self, Version own, UnaryOperator<Version> loggable) {
         this.self = self;
         this.own = own;
+        this.loggable = loggable;
     }
 
     /** Records the version that a peer has reported. */
@@ -121,6 +125,7 @@ public final class VersionAgreement {
         for (PeerId peer : members) {
             common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
         }
+        common = loggable.apply(common);
         // A member whose new build differs from the seals must still be able to go back.
         awaitsReplay = Format.SEALS.isPartOf(group)
                 && !reached.includes(common)

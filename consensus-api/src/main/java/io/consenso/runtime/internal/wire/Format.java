@@ -30,7 +30,10 @@ public enum Format {
     SEALS(4, options -> true),
 
     /** A block of active replication marks the commands of a remote client that the leader could not decode. */
-    REFUSED_COMMANDS(4, options -> true);
+    REFUSED_COMMANDS(4, options -> true),
+
+    /** Entries carry the parts of a migration, snapshots its progress, and the digest covers a rise of the version. */
+    MIGRATIONS(4, options -> true);
 
     /** The highest version of the library that this build supports. */
     public static final int NEWEST = values()[values().length - 1].library;
