@@ -251,6 +251,34 @@ final class FeatureMutants {
                                 "Dispute",
                                 "stored.setVerdict(lost.map(Dispute::encode));",
                                 "")
-                        .foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"));
+                        .foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"),
+                mutant(
+                                "rise-excuses-difference",
+                                "A digest says nothing about entries before its beginning.",
+                                "Dispute",
+                                "trust.covers(confirmedAt, found)",
+                                "confirmedAt >= found.index()")
+                        .foundBy("VersionRiseTest#agreementAfterTheRiseDoesNotExcuseAnEarlierDifference"),
+                mutant(
+                                "rise-before-replay",
+                                "The version rises only when all members have replayed their logs.",
+                                "VersionAgreement",
+                                "reached.includes(common) || awaitsReplay",
+                                "reached.includes(common)")
+                        .foundBy("VersionRiseTest#theVersionWaitsUntilTheLastMemberHasReplayedItsLog"),
+                mutant(
+                                "lagging-member-takes-side",
+                                "A member takes a side only if its digests show one.",
+                                "Sides",
+                                "bearsOut.test(peer, verdict)",
+                                "true")
+                        .foundBy("RemedyTest#aMemberThatLagsTakesNoSideAgainstTheOldBuild"),
+                mutant(
+                                "disputed-state-stored",
+                                "A disputed replica postpones its snapshots.",
+                                "Outcomes",
+                                "trust.isUndisputed()",
+                                "trust.mayTakeSnapshot()")
+                        .foundBy("RemedyTest#aPlannedStopInADisputeKeepsTheWayBack"));
     }
 }
