@@ -144,7 +144,11 @@ public final class ApplyLane {
 
     private boolean mayCapture() {
         boolean isOver = stopped || (closing && !capture.isLastWanted());
-        return !isOver && position.index() > 0 && !features.check().holdsSnapshot() && features.outcomes().allowSnapshot(position.index(), committed, capture.isRequested() || trigger.isOverdue());
+        return !isOver
+                && position.index() > 0
+                && !features.check().holdsSnapshot()
+                && features.outcomes()
+                        .allowSnapshot(position.index(), committed, capture.isRequested() || trigger.isOverdue());
     }
 
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */

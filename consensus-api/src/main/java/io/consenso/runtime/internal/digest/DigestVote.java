@@ -78,7 +78,8 @@ final class DigestVote {
     boolean isBorneOutBy(PeerId member, Divergence verdict) {
         Digests report = reports.getOrDefault(member, Digests.NONE);
         return verdict.replica().equals(self)
-                ? report.firstDifference(reports.getOrDefault(self, Digests.NONE)).isPresent()
+                ? report.firstDifference(reports.getOrDefault(self, Digests.NONE))
+                        .isPresent()
                 : report.last() >= verdict.index();
     }
 

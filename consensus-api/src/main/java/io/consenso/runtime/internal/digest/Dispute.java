@@ -123,7 +123,8 @@ final class Dispute {
         boolean isExcused = found != null
                 && (found.equals(trust.ruling().excused())
                         || trust.covers(confirmedAt, found)
-                        || (!found.isBinding() && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
+                        || (!found.isBinding()
+                                && (roundsSinceMismatch > 1 || sides.outvoted().isPresent())));
         return isExcused ? found : null;
     }
 

@@ -132,7 +132,9 @@ public final class Outcomes {
      * a dispute, all others wait, because this may be the build that must go back.
      */
     public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
-        boolean isReplaying = hasSeals && index < replay.lastIndex() && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
+        boolean isReplaying = hasSeals
+                && index < replay.lastIndex()
+                && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
         return !isReplaying && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
     }
 

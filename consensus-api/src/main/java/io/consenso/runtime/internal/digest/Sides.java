@@ -24,7 +24,8 @@ record Sides(
         boolean isOldBuild,
         boolean isNewBuild) {
     /** @param bearsOut whether the digests of a peer bear out a verdict. Otherwise it takes no side */
-    static Sides of(PeerId self, List<Divergence> verdicts, Opinions opinions, BiPredicate<PeerId, Divergence> bearsOut) {
+    static Sides of(
+            PeerId self, List<Divergence> verdicts, Opinions opinions, BiPredicate<PeerId, Divergence> bearsOut) {
         Optional<Divergence> outvoted = verdicts.stream()
                 .filter(verdict -> verdict.isOutvoted() && verdict.replica().equals(self))
                 .findFirst();
@@ -51,7 +52,9 @@ record Sides(
                 outvoted,
                 undecided,
                 opponents,
-                !admits && (outvoted.isPresent() || !opponents.isEmpty()) && opponents.stream().allMatch(peer -> opinions.isNewer(peer, self)),
+                !admits
+                        && (outvoted.isPresent() || !opponents.isEmpty())
+                        && opponents.stream().allMatch(peer -> opinions.isNewer(peer, self)),
                 !older.isEmpty() && differing.containsAll(older));
     }
 

@@ -68,7 +68,8 @@ public final class Trust {
 
     /** Returns whether the digest at this index contains the entry of the mismatch. */
     boolean covers(long index, Mismatch found) {
-        return index >= found.index() && beginnings.stream().noneMatch(begun -> begun > found.index() && begun <= index);
+        return index >= found.index()
+                && beginnings.stream().noneMatch(begun -> begun > found.index() && begun <= index);
     }
 
     /** Apply lane. */
