@@ -348,7 +348,7 @@ class RemoteCoordinationTest {
         queries = 0;
         await(remote.put());
         simulation.run(SOON);
-        assertThat(queries).isEqualTo(3);
+        assertThat(queries).as("three for the entry, and three for its seal").isEqualTo(6);
     }
 
     @Test

@@ -21,8 +21,8 @@ final class RepairMutants {
                         "damaged-replica-answers-queries",
                         "A replica without its state answers no query.",
                         "runtime/ApplyLane",
-                        "if (!isPaused && !installation.isWaiting()) {",
-                        "if (!installation.isWaiting()) {",
+                        "if (!isPaused && !installation.isWaiting() &&",
+                        "if (!installation.isWaiting() &&",
                         "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
                 mutant(
                         "snapshot-ends-at-the-damage",

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
+import io.consenso.runtime.internal.wire.Format;
 import io.consenso.engine.Engine;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.LogTail;
@@ -45,7 +46,7 @@ final class IdleSeal {
 
     /** Follows a poll. Returns when {@link #proposeIfDue} must be called, or {@link Duty#NEVER}. */
     long follow(boolean mayPropose, long nowNanos) {
-        if (!mayPropose) {
+        if (!mayPropose || !Format.SEALS.isPartOf(apply.version())) {
             lastIndex = -1;
             dueAtNanos = Duty.NEVER;
         } else if (lastIndex != tail.lastIndex()) {

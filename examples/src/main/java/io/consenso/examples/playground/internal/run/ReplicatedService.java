@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.playground.internal.run;
 
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.Member;
@@ -59,6 +60,8 @@ public record ReplicatedService(Replica replica, Coordination coordination) impl
                     .voters(member.peers())
                     .engine(engine(protocol, context.timing()))
                     .stateMachine(state)
+                    // The seals of later versions would distract from the algorithm.
+                    .options(ReplicaOptions.builder().libraryVersion(3).snapshotOnClose(false).build())
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

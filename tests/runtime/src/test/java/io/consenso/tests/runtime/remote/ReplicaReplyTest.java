@@ -145,13 +145,14 @@ class ReplicaReplyTest extends RemoteTest {
     }
 
     @Test
-    void aCheckedExceptionAtANewVersionIsOnlyLogged() {
+    void aCheckedExceptionAtANewVersionHaltsTheReplica() {
         options.version(2);
         prepare(1, 1);
         hooks(cluster.peer(1)).version = version -> Undeclared.raise(new EOFException());
         cluster.start();
+        run(5_000);
 
-        assertThat(execute("a")).isEqualTo(1);
-        assertThat(cluster.status(cluster.peer(1)).version().application()).isEqualTo(2);
+        assertThat(cluster.halted().get(cluster.peer(1))).hasCauseInstanceOf(EOFException.class);
+        assertThat(cluster.status(cluster.peer(1)).version().application()).isEqualTo(1);
     }
 }
