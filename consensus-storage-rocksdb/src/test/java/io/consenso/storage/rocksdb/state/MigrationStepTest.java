@@ -11,16 +11,19 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.MigratingState;
+import io.consenso.testkit.input.AnyInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
 
 class MigrationStepTest {
     private static final Table<String, Long> LENGTHS = Table.of("a", Codec.UTF8, Codec.LONG);
@@ -47,6 +51,7 @@ class MigrationStepTest {
 
     private final List<ScriptedMachine> opened = new ArrayList<>();
     private int directories;
+    private Runnable onNewFamily = () -> {};
 
     @AfterEach
     void close() {
@@ -68,6 +73,11 @@ class MigrationStepTest {
             @Override
             protected List<MigrationStep> migrationSteps() {
                 return steps;
+            }
+
+            @Override
+            protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                onNewFamily.run();
             }
 
             @Override
@@ -112,10 +122,10 @@ class MigrationStepTest {
 
     /** Returns whether rows are left. */
     private static boolean advance(ScriptedMachine leader, int rowsMax, ScriptedMachine... followers) {
-        MigratingState.Part part = leader.planPart(2, rowsMax);
+        MigratingState.Part part = leader.migrating().planPart(2, rowsMax);
         assertThat(part.rows()).isLessThanOrEqualTo(rowsMax);
         Stream.concat(Stream.of(leader), Stream.of(followers)).forEach(machine -> {
-            machine.applyPart(2, part.changes());
+            machine.migrating().applyPart(2, part.changes());
             if (part.rowsLeft() == 0) {
                 machine.versionRaised(2);
             }
@@ -193,7 +203,7 @@ class MigrationStepTest {
         ScriptedMachine machine = open(steps);
         machine.run(tables -> tables.put(A, "k", "v"));
         for (int version = 2; version <= 4; version++) {
-            machine.applyPart(version, machine.planPart(version, 10).changes());
+            machine.migrating().applyPart(version, machine.migrating().planPart(version, 10).changes());
             machine.versionRaised(version);
             machine = copy(machine, false, steps);
         }
@@ -247,7 +257,7 @@ class MigrationStepTest {
         advance(faulty, 2);
         faulty.run(tables -> tables.put(A, "1", "7"));
         byte[] before = faulty.canonical();
-        assertThatThrownBy(() -> faulty.planPart(2, 5))
+        assertThatThrownBy(() -> faulty.migrating().planPart(2, 5))
                 .hasMessageContaining("fill(2, a, index) threw for the key 1:78")
                 .hasCauseInstanceOf(NumberFormatException.class);
         assertThat(faulty.canonical()).isEqualTo(before);
@@ -293,7 +303,7 @@ class MigrationStepTest {
         ScriptedMachine restarted = copy(machine, false, STEPS);
         restarted.run(tables -> tables.put(A, "new", ""));
 
-        assertThat(restarted.planPart(2, 2).rowsLeft()).isEqualTo(2_000);
+        assertThat(restarted.migrating().planPart(2, 2).rowsLeft()).isEqualTo(2_000);
     }
 
     @Test
@@ -301,7 +311,7 @@ class MigrationStepTest {
         ScriptedMachine machine =
                 withThreeRows(List.of(MigrationStep.convert(2, A, A, (key, value) -> value.repeat(200_000))));
 
-        assertThat(machine.planPart(2, 100).rows()).isEqualTo(1);
+        assertThat(machine.migrating().planPart(2, 100).rows()).isEqualTo(1);
     }
 
     @Test
@@ -309,7 +319,7 @@ class MigrationStepTest {
         ScriptedMachine machine = withThreeRows(STEPS);
         advance(machine, 1);
         machine.run(tables -> tables.put(INDEX, "mine", ""));
-        assertThatThrownBy(() -> machine.planPart(2, 100)).hasMessageContaining("the rows that index already has");
+        assertThatThrownBy(() -> machine.migrating().planPart(2, 100)).hasMessageContaining("the rows that index already has");
 
         ScriptedMachine dropping = copy(machine, false, List.of(STEPS.get(0), MigrationStep.drop(2, INDEX)));
 
@@ -318,13 +328,107 @@ class MigrationStepTest {
     }
 
     @Test
+    void aDroppedNameIsUsedAgainWhileAViewReadsTheFormerTables() throws IOException {
+        List<MigrationStep> steps = List.of(
+                MigrationStep.fill(2, A, INDEX, MigrationStepTest::letters),
+                MigrationStep.drop(3, INDEX),
+                MigrationStep.convert(4, A, INDEX, (key, value) -> "new"),
+                MigrationStep.drop(4, INDEX));
+        for (boolean asStream : List.of(false, true)) {
+            ScriptedMachine machine = withThreeRows(steps);
+            advance(machine, 10);
+            TableView view = machine.view(1);
+            machine.migrating().applyPart(3, machine.migrating().planPart(3, 10).changes());
+            machine.run(tables -> tables.put(INDEX, "between", ""));
+            machine.migrating().applyPart(4, machine.migrating().planPart(4, 1).changes());
+            assertThat(view.scan(INDEX.all()).map(Map.Entry::getValue)).containsExactly("1:1", "2:2", "x:x");
+
+            machine = copy(machine, asStream, steps);
+            assertThat(rows(machine, INDEX)).containsOnlyKeys("between");
+            machine.migrating().applyPart(4, machine.migrating().planPart(4, 10).changes());
+
+            assertThat(rows(copy(machine, asStream, steps), INDEX))
+                    .isEqualTo(Map.of("1", "new", "2", "new", "x", "new"));
+        }
+    }
+
+    /** A replica goes on after an error in a query, a capture or the plan of a part. Each of them empties the buffer. */
+    @Test
+    void anErrorWhileTheBufferIsWrittenLosesNoRow() throws IOException {
+        ScriptedMachine machine = withThreeRows(List.of(MigrationStep.drop(2, A)));
+        advance(machine, 10);
+        machine.run(tables -> tables.put(A, "k", "v"));
+        onNewFamily = () -> {
+            throw new OutOfMemoryError();
+        };
+        assertThatThrownBy(machine::rows).isInstanceOf(OutOfMemoryError.class);
+        onNewFamily = () -> {};
+
+        assertThat(machine.diskError()).isEmpty();
+        assertThat(machine.rows()).isEqualTo("k=v");
+    }
+
+    /** An inherited type hides a class of the application that has the same name. */
+    @Test
+    void aSubclassInheritsNoNewType() {
+        assertThat(inheritedTypes(RocksStateMachine.class).distinct()).containsExactly("Snapshot");
+    }
+
+    private static Stream<String> inheritedTypes(Class<?> type) {
+        return Stream.concat(
+                Stream.of(type.getDeclaredClasses())
+                        .filter(member -> !Modifier.isPrivate(member.getModifiers()))
+                        .map(Class::getSimpleName),
+                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                        .flatMap(MigrationStepTest::inheritedTypes));
+    }
+
+    @Test
+    void anyBytesAreAPartOrAClearError() throws Exception {
+        ScriptedMachine leader = withThreeRows(STEPS);
+        Bytes first = leader.migrating().planPart(2, 2).changes();
+        Bytes whole = leader.migrating().planPart(2, 100).changes();
+        leader.migrating().applyPart(2, first);
+        leader.run(tables -> tables.put(A, "1", "changed"));
+        List<byte[]> samples = Stream.of(
+                        whole,
+                        leader.migrating().planPart(2, 3).changes(),
+                        leader.migrating().planPart(2, 100).changes())
+                .map(Bytes::toArray)
+                .toList();
+        ScriptedMachine follower = open(List.of());
+        var random = new Random(1);
+        for (int i = 0; i < 8; i++) {
+            AnyInput.checkBytes(random, samples, IllegalArgumentException.class, input -> {
+                // The command drops what the last input has left unsaved.
+                assertThatThrownBy(() -> follower.run(ScriptedMachine.UNENCODABLE, tables -> {}));
+                follower.migrating().applyPart(2, first);
+                follower.run(tables -> tables.put(A, "1", "changed"));
+                follower.migrating().applyPart(2, Bytes.wrap(input));
+            });
+        }
+    }
+
+    @Test
+    void aPartNamesOnlyTables() throws IOException {
+        ScriptedMachine machine = open(List.of());
+        var layout = new MigrationLayout(2, List.of(), List.of(StateDatabase.OWN_FAMILY));
+        Fields part = layout.writeTo(new Fields().number(RunningMigration.BEGIN))
+                .number(0)
+                .number(RunningMigration.FINISH);
+
+        assertThatThrownBy(() -> machine.migrating().applyPart(2, Bytes.wrap(part.toArray())))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void contradictoryStepsAreRefused() throws IOException {
         Table<String, String> unknown = Table.of("unknown", Codec.UTF8, Codec.UTF8);
         assertThatThrownBy(() -> MigrationStep.drop(1, A)).hasMessageContaining("version 2 or higher");
-        assertThatThrownBy(open(List.of(STEPS.get(0), STEPS.get(0)))::migrationVersions)
+        assertThatThrownBy(open(List.of(STEPS.get(0), STEPS.get(0))).migrating()::migrationVersions)
                 .hasMessageContaining("the same table");
         assertThatThrownBy(
-                        open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value)))::migrationVersions)
+                        open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value))).migrating()::migrationVersions)
                 .hasMessageContaining("not passed to the constructor");
     }
 }

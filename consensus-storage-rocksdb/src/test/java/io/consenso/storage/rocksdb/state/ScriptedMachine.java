@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.CommandContext;
+import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.StateView;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +50,10 @@ class ScriptedMachine extends RocksStateMachine<String, String, String, Bytes> {
     @Override
     protected String answer(String ignored, TableView view) {
         return query.apply(view);
+    }
+
+    MigratingState migrating() {
+        return feature(MigratingState.class).orElseThrow();
     }
 
     void run(Consumer<Tables> code) {

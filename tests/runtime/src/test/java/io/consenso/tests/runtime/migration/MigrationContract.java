@@ -13,10 +13,16 @@ import io.consenso.ReplicatedState;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
 import io.consenso.client.StateDigest;
+import io.consenso.runtime.Backup;
 import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import io.consenso.tests.runtime.fixture.Warnings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOError;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +57,10 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     /** The members whose conversion throws once 100 rows are done. */
     final Set<PeerId> faulty = new HashSet<>();
 
+    private Runnable fault = () -> {
+        throw new NumberFormatException("a bad row");
+    };
+
     MigrationContract() {
         options.servesClients(true).trailingEntries(0).requestTimeout(Duration.ofSeconds(30));
     }
@@ -64,7 +74,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         Runnable beforeRow = () -> {
             node(peer).takes(rowTime);
             if (faulty.contains(peer) && rowsDone(peer) >= 100) {
-                throw new NumberFormatException("a bad row");
+                fault.run();
             }
         };
         return machine(new Build(isNew ? migrations : Set.of(), beforeRow, () -> {
@@ -84,6 +94,10 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     /** Starts a group with version 1 and its jobs. */
     void startOld(int size, long seed) {
         prepare(size, seed);
+        startOld();
+    }
+
+    private void startOld() {
         cluster.options(peer -> options.version(versions.getOrDefault(peer, 1)).build());
         PeerId leader = cluster.start().awaitLeader(SOON);
         for (long id = 0; id < JOBS; id++) {
@@ -157,7 +171,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         awaitReplies();
         Map<Long, String> expected = new TreeMap<>(model);
         expected.replaceAll((id, text) -> new Build(migrations, () -> {}, () -> {}).stored(text, version));
-        for (PeerId peer : cluster.peers()) {
+        for (PeerId peer : cluster.peersWithData()) {
             Bytes jobs = cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON);
             assertThat(jobs.toUtf8()).as("%s, seed %s", peer, simulation.seed()).isEqualTo(version + " " + expected);
             assertThat(version(peer)).isEqualTo(version);
@@ -291,6 +305,109 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         run(2_000);
         cluster.await(cluster.transferLeadership(leader, corrected), SOON);
         runUntil(() -> version(corrected) == 2);
+
+        assertJobs(2);
+    }
+
+    @Test
+    void anErrorOfAStepHaltsNoReplica() {
+        startOld(1, 1);
+        PeerId only = cluster.peer(1);
+        faulty.add(only);
+        upgrade(2);
+        for (Error error : List.of(
+                new Error("not implemented"),
+                new IOError(new IOException("malformed")),
+                new OutOfMemoryError("Requested array size exceeds VM limit"))) {
+            fault = () -> {
+                throw error;
+            };
+            runUntil(() -> cluster.isHalted(only) || problem(only).orElse("").contains(error.getMessage()));
+            assertThat(cluster.halted()).isEmpty();
+        }
+        faulty.clear();
+        runUntil(() -> version(only) == 2);
+
+        assertJobs(2);
+    }
+
+    @Test
+    void aWitnessVotesForThePartsAndFollowsASnapshot() {
+        prepare(3, 1);
+        PeerId witness = cluster.peer(3);
+        cluster.witnesses(witness);
+        startOld();
+        PeerId leader = upgrade(2);
+        PeerId other = others(leader, witness).get(0);
+        cluster.crash(witness);
+        loadUntil(leader, 1, () -> rowsDone(leader) > 100);
+        checkpoint(leader);
+        cluster.restart(witness);
+        loadUntil(leader, 1, () -> rowsDone(leader) > 400);
+        cluster.crash(other);
+        loadUntil(leader, 1, () -> version(leader) == 2);
+        cluster.restart(other);
+        run(1);
+
+        assertJobs(2);
+    }
+
+    @Test
+    void handOversAndPlannedStopsDoNotWaitForTheEnd() {
+        rowTime = Duration.ofMillis(10);
+        startOld(3, 1);
+        PeerId first = upgrade(2);
+        PeerId via = others(first).get(0);
+        PeerId second = others(first).get(1);
+        CompletableFuture<Void> handOver = cluster.transferLeadership(first, second);
+        loadUntil(via, 0, handOver::isDone);
+        assertThat(handOver).isCompleted();
+        for (PeerId peer : List.of(second, first)) {
+            long done = rowsDone(via);
+            write(via, List.of(0L, 1L, 2L), true);
+            runUntil(() -> rowsDone(peer) > done + 20);
+            node(peer).run(replica(peer)::close);
+            restartAs(peer, 2);
+            assertThat(rowsDone(peer)).isGreaterThan(done + 20);
+        }
+        assertThat(version(via)).isEqualTo(1);
+        runUntil(() -> version(via) == 2);
+
+        assertJobs(2);
+    }
+
+    @Test
+    void aBackupFromTheMiddleContinuesAndTakesANewMember() {
+        rowTime = Duration.ofMillis(10);
+        startOld(1, 1);
+        PeerId first = upgrade(2);
+        write(first, List.of(0L, 1L, 2L, 3L), true);
+        awaitReplies();
+        var backup = new ByteArrayOutputStream();
+        Client client = client();
+        cluster.await(node(REMOTE).call(() -> client.admin().backup(backup)), SOON);
+        Map<Long, String> saved = Map.copyOf(model);
+
+        prepare(2, 2);
+        model.putAll(saved);
+        PeerId second = cluster.peer(2);
+        cluster.peers().forEach(peer -> versions.put(peer, 2));
+        cluster.options(options.version(2).build()).storage((node, storage) -> {
+            try {
+                if (node.peer().equals(first)) {
+                    Backup.restore(new ByteArrayInputStream(backup.toByteArray()), storage, GROUP, first);
+                }
+                return storage;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        cluster.voters(peer -> List.of(first)).joining(List.of(second)).start();
+        runUntil(() -> cluster.leader().isPresent());
+        write(first, List.of(0L, 4L), true);
+        cluster.await(cluster.changeMembership(first, now -> now.withVoter(second, "n2")), SOON);
+        assertJobs(1);
+        runUntil(() -> version(second) == 2);
 
         assertJobs(2);
     }

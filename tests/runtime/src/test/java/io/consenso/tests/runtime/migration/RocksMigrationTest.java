@@ -6,19 +6,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
+import io.consenso.Command;
 import io.consenso.CommandContext;
+import io.consenso.DiskState;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.Schema;
+import io.consenso.StateMachine;
 import io.consenso.storage.rocksdb.state.MigrationStep;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +34,7 @@ class RocksMigrationTest extends MigrationContract {
 
     private final List<Jobs> created = new ArrayList<>();
     private int directoriesFrom = 1;
+    private boolean isWrapped;
 
     /** The application of {@link Build}. The command {@code @} sets a timer that fires every 50 ms. */
     private final class Jobs extends RocksStateMachine<String, String, Bytes, Bytes> {
@@ -88,7 +95,40 @@ class RocksMigrationTest extends MigrationContract {
     ReplicatedState machine(Build build) {
         var jobs = new Jobs(build);
         created.add(jobs);
-        return jobs;
+        return isWrapped ? new FilesOnly(jobs) : jobs;
+    }
+
+    /** A wrapper that does not know migrations. */
+    private record FilesOnly(StateMachine wrapped) implements StateMachine {
+        @Override
+        public <T> Optional<T> feature(Class<T> type) {
+            return type == DiskState.class ? wrapped.feature(type) : Optional.empty();
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            return wrapped.apply(command);
+        }
+
+        @Override
+        public void versionRaised(int version) {
+            wrapped.versionRaised(version);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return wrapped.query(query);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return wrapped.snapshot();
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            wrapped.restore(in);
+        }
     }
 
     @AfterEach
@@ -101,6 +141,23 @@ class RocksMigrationTest extends MigrationContract {
         directoriesFrom = 9;
         theMigrationSurvivesCrashesFailOversAndSnapshots();
         aMemberThatMissedTheEndFetchesTheNewVersion();
+    }
+
+    @Test
+    void aWrapperThatHidesTheStepsHaltsBeforeTheVersionTakesEffect() {
+        isWrapped = true;
+        startOld(1, 1);
+        PeerId only = cluster.peer(1);
+        restartAs(only, 2);
+        runUntil(() -> cluster.isHalted(only) || version(only) == 2);
+        assertThat(version(only)).isEqualTo(1);
+        assertThat(cluster.halted().get(only)).hasMessageContaining("must offer its MigratingState");
+
+        isWrapped = false;
+        upgrade(2);
+        runUntil(() -> version(only) == 2);
+
+        assertJobs(2);
     }
 
     @Test
