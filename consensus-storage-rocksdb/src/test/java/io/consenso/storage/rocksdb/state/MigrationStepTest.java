@@ -76,6 +76,16 @@ class MigrationStepTest {
             }
 
             @Override
+            protected void sessionExpired(long session, long timeMillis, Tables tables) {
+                command.accept(tables);
+            }
+
+            @Override
+            protected void historyBegan(long timeMillis, Tables tables) {
+                command.accept(tables);
+            }
+
+            @Override
             protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
                 onNewFamily.run();
             }
@@ -203,7 +213,9 @@ class MigrationStepTest {
         ScriptedMachine machine = open(steps);
         machine.run(tables -> tables.put(A, "k", "v"));
         for (int version = 2; version <= 4; version++) {
-            machine.migrating().applyPart(version, machine.migrating().planPart(version, 10).changes());
+            machine.migrating()
+                    .applyPart(
+                            version, machine.migrating().planPart(version, 10).changes());
             machine.versionRaised(version);
             machine = copy(machine, false, steps);
         }
@@ -297,6 +309,20 @@ class MigrationStepTest {
     }
 
     @Test
+    void rowsThatCallbacksChangeAreConvertedAgain() throws IOException {
+        ScriptedMachine machine = withThreeRows(STEPS);
+        advance(machine, 5);
+        machine.command = tables -> tables.delete(A, "1");
+        machine.sessionExpired(1, 0);
+        machine.command = tables -> tables.put(A, "2", "xx");
+        machine.historyBegan(0);
+
+        assertThat(advance(machine, 100)).isFalse();
+        assertThat(rows(machine, LENGTHS)).isEqualTo(Map.of("2", 2L, "x", 1L));
+        assertThat(rows(machine, INDEX)).isEqualTo(Map.of("x", "x:x"));
+    }
+
+    @Test
     void theEstimateCountsTheFilesOfASnapshotAndNewRows() throws IOException {
         ScriptedMachine machine = open(STEPS);
         machine.run(tables -> IntStream.range(0, 1_000).forEach(i -> tables.put(A, "k" + i, "")));
@@ -319,7 +345,8 @@ class MigrationStepTest {
         ScriptedMachine machine = withThreeRows(STEPS);
         advance(machine, 1);
         machine.run(tables -> tables.put(INDEX, "mine", ""));
-        assertThatThrownBy(() -> machine.migrating().planPart(2, 100)).hasMessageContaining("the rows that index already has");
+        assertThatThrownBy(() -> machine.migrating().planPart(2, 100))
+                .hasMessageContaining("the rows that index already has");
 
         ScriptedMachine dropping = copy(machine, false, List.of(STEPS.get(0), MigrationStep.drop(2, INDEX)));
 
@@ -427,8 +454,8 @@ class MigrationStepTest {
         assertThatThrownBy(() -> MigrationStep.drop(1, A)).hasMessageContaining("version 2 or higher");
         assertThatThrownBy(open(List.of(STEPS.get(0), STEPS.get(0))).migrating()::migrationVersions)
                 .hasMessageContaining("the same table");
-        assertThatThrownBy(
-                        open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value))).migrating()::migrationVersions)
+        assertThatThrownBy(open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value)))
+                        .migrating()::migrationVersions)
                 .hasMessageContaining("not passed to the constructor");
     }
 }

@@ -39,6 +39,7 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     private Supplier<StateMachine> machines = Count::new;
     private Runnable onSlow = () -> {};
     private int decoded;
+    private boolean isRenamed;
     private @Nullable Client client;
 
     /** Replies with the number of applied commands. */
@@ -68,7 +69,9 @@ class AdmissionTest extends ClusterTest<StateMachine> {
     private @Nullable String decode(byte[] bytes) throws IOException {
         decoded++;
         String text = Bytes.wrap(bytes).toUtf8();
-        if (text.equals("slow")) {
+        if (isRenamed) {
+            throw new IOException("an unknown type");
+        } else if (text.equals("slow")) {
             onSlow.run();
         }
         return switch (text) {
@@ -199,6 +202,25 @@ class AdmissionTest extends ClusterTest<StateMachine> {
         assertThat(isLogged(leader, "bad")).isFalse();
         assertRefused(submit(REMOTE, "bad"));
         assertThat(isLogged(leader, "bad")).isTrue();
+    }
+
+    /** No seal halts the new build here. It only advises to stop it and to go back. */
+    @Test
+    void aBuildThatCannotDecodeItsLogLeavesNoSnapshotWhenItIsStopped() {
+        options.libraryVersion(3);
+        PeerId only = start(1, 1);
+        await(submit(only, "good"));
+        cluster.crash(only);
+        isRenamed = true;
+        cluster.restart(only);
+        run(5_000);
+
+        node(only).run(cluster.replica(only).orElseThrow()::close);
+        node(only).kill();
+        isRenamed = false;
+        cluster.restart(only);
+
+        assertThat(await(send(cluster.awaitLeader(SOON), "good"))).isEqualTo(2);
     }
 
     @Test

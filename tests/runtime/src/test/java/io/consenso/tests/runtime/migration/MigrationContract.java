@@ -53,11 +53,12 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
     Set<Integer> migrations = Set.of(2);
     Duration rowTime = Duration.ofMillis(1);
     boolean throwsForVersion;
+    String expectedHalt = "a bad conversion";
 
     /** The members whose conversion throws once 100 rows are done. */
     final Set<PeerId> faulty = new HashSet<>();
 
-    private Runnable fault = () -> {
+    Runnable fault = () -> {
         throw new NumberFormatException("a bad row");
     };
 
@@ -177,7 +178,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
             assertThat(version(peer)).isEqualTo(version);
             assertThat(replica(peer).divergences()).isEmpty();
         }
-        assertThat(cluster.halted().values()).allMatch(cause -> cause.toString().contains("a bad conversion"));
+        assertThat(cluster.halted().values()).allMatch(cause -> cause.toString().contains(expectedHalt));
     }
 
     private Client client() {
@@ -368,6 +369,8 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
             runUntil(() -> rowsDone(peer) > done + 20);
             node(peer).run(replica(peer)::close);
             restartAs(peer, 2);
+            runUntil(() -> cluster.replica(peer).isPresent());
+            assertThat(cluster.status(peer).snapshotIndex()).isPositive();
             assertThat(rowsDone(peer)).isGreaterThan(done + 20);
         }
         assertThat(version(via)).isEqualTo(1);

@@ -3,6 +3,7 @@
 package io.consenso.tests.runtime.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
@@ -62,28 +63,28 @@ class NewVersionEffectsTest extends ClusterTest<StateMachine> {
 
     @Test
     void aTimerOfTheNewVersionFiresOnceAndTheReplicaStartsAgain() {
-        PeerId only = upgradeAndStartAgain();
+        PeerId only = upgraded();
 
-        assertThat(cluster.halted()).isEmpty();
+        startAgain(only);
+
         assertThat(add(only, 1)).isEqualTo(102);
     }
 
     @Test
     void aFailureOnTheEmptyStateSaysWhyItRan() {
         needsState = true;
-        PeerId only = upgradeAndStartAgain();
+        PeerId only = upgraded();
 
-        assertThat(cluster.halted().get(only)).hasMessageContainingAll("no sum", "before restore()", "empty state");
+        assertThatThrownBy(() -> startAgain(only)).hasMessageContainingAll("no sum", "before restore()", "empty state");
     }
 
-    private PeerId upgradeAndStartAgain() {
+    private PeerId upgraded() {
         PeerId only = start(1, 1);
         add(only, 1);
         cluster.options(options.version(2).build());
         startAgain(only);
         runUntil(() -> cluster.status(only).version().application() == 2);
         assertThat(add(only, 0)).isEqualTo(101);
-        startAgain(only);
         return only;
     }
 

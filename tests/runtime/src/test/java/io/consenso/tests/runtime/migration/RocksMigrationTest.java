@@ -9,6 +9,8 @@ import io.consenso.Codec;
 import io.consenso.Command;
 import io.consenso.CommandContext;
 import io.consenso.DiskState;
+import io.consenso.EffectSource;
+import io.consenso.MigratingState;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.Schema;
@@ -20,12 +22,15 @@ import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +39,7 @@ class RocksMigrationTest extends MigrationContract {
 
     private final List<Jobs> created = new ArrayList<>();
     private int directoriesFrom = 1;
-    private boolean isWrapped;
+    private Function<Jobs, StateMachine> wrapper = jobs -> jobs;
 
     /** The application of {@link Build}. The command {@code @} sets a timer that fires every 50 ms. */
     private final class Jobs extends RocksStateMachine<String, String, Bytes, Bytes> {
@@ -95,14 +100,14 @@ class RocksMigrationTest extends MigrationContract {
     ReplicatedState machine(Build build) {
         var jobs = new Jobs(build);
         created.add(jobs);
-        return isWrapped ? new FilesOnly(jobs) : jobs;
+        return wrapper.apply(jobs);
     }
 
-    /** A wrapper that does not know migrations. */
-    private record FilesOnly(StateMachine wrapped) implements StateMachine {
+    /** Offers only these features. */
+    private record Wrapper(StateMachine wrapped, Map<Class<?>, Object> features) implements StateMachine {
         @Override
         public <T> Optional<T> feature(Class<T> type) {
-            return type == DiskState.class ? wrapped.feature(type) : Optional.empty();
+            return Optional.ofNullable(features.get(type)).map(type::cast);
         }
 
         @Override
@@ -145,19 +150,44 @@ class RocksMigrationTest extends MigrationContract {
 
     @Test
     void aWrapperThatHidesTheStepsHaltsBeforeTheVersionTakesEffect() {
-        isWrapped = true;
+        wrapper = jobs -> new Wrapper(jobs, Map.of(DiskState.class, jobs, EffectSource.class, jobs));
+        expectedHalt = "must offer its MigratingState";
         startOld(1, 1);
         PeerId only = cluster.peer(1);
         restartAs(only, 2);
-        runUntil(() -> cluster.isHalted(only) || version(only) == 2);
+        runUntil(() -> cluster.halted().containsKey(only) || version(only) == 2);
         assertThat(version(only)).isEqualTo(1);
-        assertThat(cluster.halted().get(only)).hasMessageContaining("must offer its MigratingState");
+        assertThat(cluster.halted().get(only)).hasMessageContaining(expectedHalt);
 
-        isWrapped = false;
+        wrapper = jobs -> jobs;
         upgrade(2);
         runUntil(() -> version(only) == 2);
 
         assertJobs(2);
+    }
+
+    @Test
+    void anErrorOfTheDiskDuringAStepHaltsTheLeader() {
+        var error = new AtomicReference<Optional<IOException>>(Optional.empty());
+        wrapper = jobs -> {
+            Object disk = Proxy.newProxyInstance(
+                    DiskState.class.getClassLoader(),
+                    new Class<?>[] {DiskState.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("diskError") ? error.get() : method.invoke(jobs, arguments));
+            MigratingState migrating = jobs.feature(MigratingState.class).orElseThrow();
+            return new Wrapper(jobs, Map.of(DiskState.class, disk, MigratingState.class, migrating));
+        };
+        fault = () -> error.set(Optional.of(new IOException("a bad sector")));
+        startOld(1, 1);
+        PeerId only = cluster.peer(1);
+        faulty.add(only);
+        upgrade(2);
+
+        runUntil(() -> cluster.isHalted(only) || problem(only).isPresent());
+
+        assertThat(problem(only)).isEmpty();
+        assertThat(cluster.status(only).fault().orElseThrow()).hasMessageContaining("a bad sector");
     }
 
     @Test
