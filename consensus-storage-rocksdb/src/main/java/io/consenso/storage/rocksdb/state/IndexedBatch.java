@@ -118,7 +118,7 @@ final class IndexedBatch {
         }
     }
 
-    /** Forgets the saved writes to a column family that is about to be dropped. */
+    /** Forgets the saved writes to a column family. */
     void discard(String family) {
         BufferedRows buffered = saved.remove(family);
         savedBytes -= buffered == null ? 0 : buffered.heapBytes();
@@ -130,11 +130,12 @@ final class IndexedBatch {
         List.copyOf(saved.keySet()).forEach(this::write);
     }
 
+    /** The rows stay until all are written, because a replica goes on if a query or a capture runs out of memory. */
     private void write(String family) {
-        BufferedRows buffered = saved.remove(family);
+        BufferedRows buffered = saved.get(family);
         if (buffered != null) {
-            savedBytes -= buffered.heapBytes();
             database.write(family, buffered.sorted());
+            discard(family);
         }
     }
 }
