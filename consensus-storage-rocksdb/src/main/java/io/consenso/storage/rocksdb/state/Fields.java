@@ -45,6 +45,9 @@ final class Fields {
     static long readNumber(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+            if (!in.hasRemaining()) {
+                throw new IllegalArgumentException("a record of a migration ends within a number");
+            }
             byte next = in.get();
             number |= (long) (next & 0x7F) << shift;
             if (next >= 0) {
@@ -55,7 +58,11 @@ final class Fields {
     }
 
     static int readInt(ByteBuffer in) {
-        return Math.toIntExact(readNumber(in));
+        long number = readNumber(in);
+        if (number > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("a number in a record of a migration is too large");
+        }
+        return (int) number;
     }
 
     static byte[] readBytes(ByteBuffer in) {
@@ -68,7 +75,11 @@ final class Fields {
         return bytes;
     }
 
-    static String readText(ByteBuffer in) {
-        return new String(readBytes(in), StandardCharsets.UTF_8);
+    static String readTableName(ByteBuffer in) {
+        String name = new String(readBytes(in), StandardCharsets.UTF_8);
+        if (!Table.isName(name)) {
+            throw new IllegalArgumentException("a record of a migration has an invalid name of a table");
+        }
+        return name;
     }
 }

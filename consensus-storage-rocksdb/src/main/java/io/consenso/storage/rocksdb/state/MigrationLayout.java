@@ -47,11 +47,11 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
         int version = Fields.readInt(in);
         List<Pass> passes = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
-            passes.add(new Pass(Fields.readText(in), Fields.readText(in), Fields.readInt(in) == 1));
+            passes.add(new Pass(Fields.readTableName(in), Fields.readTableName(in), Fields.readInt(in) == 1));
         }
         List<String> drops = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
-            drops.add(Fields.readText(in));
+            drops.add(Fields.readTableName(in));
         }
         return new MigrationLayout(version, passes, drops);
     }

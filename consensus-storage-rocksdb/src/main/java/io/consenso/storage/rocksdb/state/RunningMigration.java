@@ -104,18 +104,25 @@ final class RunningMigration {
         switch (kind) {
             case READ_ROW -> {
                 byte[] key = Fields.readBytes(in);
-                shadows.get(cursor.pass).add(key, readRows(in), digest);
+                shadow(cursor.pass).add(key, readRows(in), digest);
                 cursor.afterRow(key);
             }
             case DIRTY_ROW -> {
                 int pass = Fields.readInt(in);
                 byte[] key = Fields.readBytes(in);
-                shadows.get(pass).replace(key, readRows(in), digest);
+                shadow(pass).replace(key, readRows(in), digest);
                 cursor.head = unmark(mark(pass, key)) + 1;
             }
             case END_OF_PASS -> cursor.afterPass();
             default -> throw new IllegalArgumentException("the part has a record of the unknown kind " + kind);
         }
+    }
+
+    private ShadowRows shadow(int pass) {
+        if (pass >= shadows.size()) {
+            throw new IllegalArgumentException("the part has a row of step " + pass + ", which its migration lacks");
+        }
+        return shadows.get(pass);
     }
 
     private static List<Row> readRows(ByteBuffer in) {
@@ -173,8 +180,11 @@ final class RunningMigration {
 
     /** Removes a key from the queue, and returns its number. */
     private long unmark(byte[] mark) {
-        long number = Bytes.wrap(Objects.requireNonNull(batch.get(ColumnFamilies.WORK, mark), "the key is not queued"))
-                .toLong();
+        byte[] stored = batch.get(ColumnFamilies.WORK, mark);
+        if (stored == null) {
+            throw new IllegalArgumentException("the part converts a row again that no command has changed");
+        }
+        long number = Bytes.wrap(stored).toLong();
         batch.put(ColumnFamilies.WORK, mark, null);
         batch.put(ColumnFamilies.WORK, queued(number), null);
         cursor.dirty--;
