@@ -50,15 +50,17 @@ import org.rocksdb.DBOptions;
  * @param <E> the events
  */
 public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C, Q, R, E>
-        implements DiskStateMachine, ViewableState, MigratingState {
+        implements DiskStateMachine, ViewableState {
     private static final byte[] VERSION = {'v'};
 
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
+    private final MigratingState migrating = new Migrating();
     private volatile @Nullable StateDatabase database;
     private @Nullable IndexedBatch batch;
     private @Nullable CommandTables current;
     private @Nullable RunningMigration migration;
     private @Nullable Map<Integer, List<MigrationStep>> steps;
+    private boolean isMigratingAsked;
 
     /** The version that the database has reached. */
     private int version = 1;
@@ -202,15 +204,17 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void versionRaised(int raised) {
         announcedVersion = raised;
         if (database != null && raised > version) {
+            requireMigrated(raised);
             change(tables -> versionRaised(raised, tables));
             storeVersion(raised);
         }
     }
 
-    /** Throws {@link IllegalArgumentException} if the steps contradict each other or the constructor. */
-    @Override
-    public final Set<Integer> migrationVersions() {
-        return Set.copyOf(steps().keySet());
+    private void requireMigrated(int raised) {
+        if (!isMigratingAsked && steps().keySet().stream().anyMatch(to -> to > version && to <= raised)) {
+            throw new IllegalStateException("the steps of " + getClass().getName()
+                    + " have not run; a state that wraps it must offer its MigratingState through feature()");
+        }
     }
 
     private Map<Integer, List<MigrationStep>> steps() {
@@ -220,23 +224,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         return steps;
     }
 
-    /** Does nothing, because the first part begins the migration. */
+    /** Also offers the {@link MigratingState} that runs the {@link #migrationSteps}. */
     @Override
-    public final void migrationBegan(int to) {}
-
-    @Override
-    public final Part planPart(int to, int rowsMax) {
-        try {
-            return new PartBuilder(database(), batch(), to, steps().getOrDefault(to, List.of()), rowsMax)
-                    .build(migration);
-        } finally {
-            database().requireIntact();
+    public <T> Optional<T> feature(Class<T> type) {
+        if (type != MigratingState.class) {
+            return super.feature(type);
         }
-    }
-
-    @Override
-    public final void applyPart(int to, Bytes changes) {
-        migration = RunningMigration.apply(migration, database(), batch(), changes, effects());
+        isMigratingAsked = true;
+        return Optional.of(type.cast(migrating));
     }
 
     private void storeVersion(int reached) {
@@ -407,5 +402,29 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
                     + " is not open; a state that wraps it must offer its DiskState through feature()"));
         }
         return part;
+    }
+
+    /** An object of its own, because the inherited type {@code Part} would hide that name in each subclass. */
+    private final class Migrating implements MigratingState {
+        /** Throws {@link IllegalArgumentException} if the steps contradict each other or the constructor. */
+        @Override
+        public Set<Integer> migrationVersions() {
+            return Set.copyOf(steps().keySet());
+        }
+
+        @Override
+        public Part planPart(int to, int rowsMax) {
+            try {
+                return new PartBuilder(database(), batch(), to, steps().getOrDefault(to, List.of()), rowsMax)
+                        .build(migration);
+            } finally {
+                database().requireIntact();
+            }
+        }
+
+        @Override
+        public void applyPart(int to, Bytes changes) {
+            migration = RunningMigration.apply(migration, database(), batch(), changes, effects());
+        }
     }
 }
