@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Converts a state to a new version in parts, between commands. Implement it beside any style of replication. A {@code
- * RocksStateMachine} is one, and only declares its steps.
+ * RocksStateMachine} offers one, and only declares its steps.
  *
  * <p>When all members support a version that has a migration, the leader plans a part, the log carries it, and every
  * replica applies it. After the last part, the version takes effect and {@link ReplicatedState#versionRaised} is called.
@@ -33,8 +33,8 @@ public interface MigratingState {
 
     /**
      * Computes the next part. Runs only on the leader, must not change the state, and need not be deterministic. Commands
-     * wait until it returns. An exception stops the migration, and the group goes on with the earlier version. The leader
-     * tries again later, so a corrected build continues.
+     * wait until it returns. Whatever it throws stops the migration, and the group goes on with the earlier version. The
+     * leader tries again later, so a corrected build continues.
      *
      * @param rowsMax how many rows the part may cover. The replica chooses it so that a part takes a few milliseconds and
      *     fits into a log entry

@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.ConsensusException;
+import io.consenso.DiskState;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.ReplicatedState;
@@ -33,6 +34,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -275,11 +277,13 @@ public final class ApplyLane {
             boolean isReady =
                     !isEnding() && !isPaused && !installation.isWaiting() && trust.mayServe() && migrations.isDue();
             planned.complete(isReady ? Optional.of(migrations.plan(position.index())) : Optional.empty());
-        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-            // The state has not changed. If the leader halted, each next one would.
-            planned.completeExceptionally(e);
         } catch (Throwable t) {
-            fail(t);
+            // The state has not changed. If the leader halted for anything but its disk, each next one would.
+            replication
+                    .state()
+                    .feature(DiskState.class)
+                    .flatMap(DiskState::diskError)
+                    .ifPresentOrElse(error -> fail(new IOError(error)), () -> planned.completeExceptionally(t));
         }
         events.wake();
     }
