@@ -249,19 +249,29 @@ public final class Migrations {
         }
     }
 
+    /** The call may have effects, as in the log. They are dropped, because the snapshot has them. */
     private void announce(int version, long index) {
+        if (effects != null) {
+            outcomes.calls().begin();
+            effects.begin();
+        }
         try {
             machine.versionRaised(version);
         } catch (Exception e) {
             // A state in the heap needs the version to read the snapshot.
             if (machine.feature(DiskState.class).isEmpty()) {
-                throw halting("versionRaised", version, index, "correct it", e);
+                String remedy = "it also runs before restore(), so make it work on an empty state";
+                throw halting("versionRaised", version, index, remedy, e);
             }
             LOG.warn(
                     "{}: the state machine's versionRaised() threw on files that the snapshot at {} replaces",
                     context.name(),
                     index,
                     e);
+        } finally {
+            if (effects != null) {
+                effects.end(false);
+            }
         }
         reached(version, index);
     }
