@@ -75,6 +75,7 @@ final class Applier {
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
 
+    private boolean hasUnreadableLog;
     private boolean isOnlySeal;
     private boolean isCheck;
     private boolean isReplayedCheck;
@@ -196,6 +197,11 @@ final class Applier {
 
     private boolean isAwaitedHere(CommandBlock block) {
         return block.open().isEmpty() && (block.session() == own.id() || remote.hasOwner(block.session()));
+    }
+
+    /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
+    boolean hasUnreadableLog() {
+        return hasUnreadableLog;
     }
 
     /** Returns whether the last COMMANDS entry has nothing but a seal. */
@@ -324,6 +330,11 @@ final class Applier {
             Reply reply = block.isRejected(sequence)
                     ? Reply.rejection(isPaired ? companion : Admission.REFUSAL)
                     : calls.apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
+            if (reply.isRejection()
+                    && !block.isRejected(sequence)
+                    && reply.bytes().equals(Admission.REFUSAL)) {
+                hasUnreadableLog |= outcomes.replay().covers(index, timeMillis);
+            }
             session.applied(sequence, reply);
             changedAt = index;
             if (replies != null) {

@@ -151,7 +151,9 @@ public final class StateCapture {
         }
         // A peer continues an interrupted fetch only if the snapshot stays.
         boolean isUseful = changes() > storedChanges && !trigger.isLarge() && !events.isSnapshotFetched();
-        if (isUseful && hasState.getAsBoolean() && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
+        // If this build is stopped because it cannot read its log, the former one must apply that log again.
+        boolean isSafe = hasState.getAsBoolean() && !applier.hasUnreadableLog();
+        if (isUseful && isSafe && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
             capture(position.get());
         }
         if (!trigger.isInProgress()) {
