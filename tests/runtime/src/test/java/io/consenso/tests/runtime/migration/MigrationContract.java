@@ -3,6 +3,7 @@
 package io.consenso.tests.runtime.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -506,6 +507,29 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         runUntil(() -> version(leader) == 2);
 
         assertJobs(2);
+    }
+
+    /** The build has a new step, but still the former version. */
+    @Test
+    void aStepForAVersionThatTheGroupHasIsRefused() {
+        startOld(1, 1);
+        PeerId only = upgrade(3);
+        runUntil(() -> version(only) == 3);
+        checkpoint(only);
+        migrations = Set.of();
+        restartAs(only, 3);
+        cluster.await(send(cluster.awaitLeader(SOON), ""), SOON);
+        checkpoint(only);
+        migrations = Set.of(2);
+        restartAs(only, 3);
+        assertJobs(3);
+
+        migrations = Set.of(2, 3);
+        assertThatThrownBy(() -> {
+                    restartAs(only, 3);
+                    run(100);
+                })
+                .hasMessageContainingAll("has reached version 3 without", "a higher version");
     }
 
     @Test
