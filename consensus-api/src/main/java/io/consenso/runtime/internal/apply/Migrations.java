@@ -41,6 +41,9 @@ public final class Migrations {
     private final NavigableSet<Integer> declared;
     private final PartPlanner planner;
 
+    /** The versions whose migration has ended, also those that this build no longer declares. */
+    private final Set<Integer> migrated = new TreeSet<>();
+
     private volatile Version logged = Version.FIRST;
     private volatile int inEffect = Version.FIRST.application();
 
@@ -175,6 +178,7 @@ public final class Migrations {
                 new MigrationStatus(version, before.rowsDone() + part.getRows(), part.getRowsLeft(), Optional.empty());
         if (part.getRowsLeft() == 0) {
             takeEffect(version, index);
+            migrated.add(version);
             running = null;
             advance(index);
         }
@@ -225,6 +229,7 @@ public final class Migrations {
     }
 
     void capture(SnapshotHeader.Builder header) {
+        header.addAllMigrated(migrated);
         MigrationStatus now = running;
         if (now != null) {
             header.setMigration(MigrationCodec.encode(now));
@@ -237,8 +242,16 @@ public final class Migrations {
         if (header.hasMigration() && !declared.contains(progress.getVersion())) {
             throw undeclared("the snapshot at " + index, progress.getVersion());
         }
-        logged = group;
         int version = header.hasMigration() ? progress.getVersion() - 1 : group.application();
+        for (int due : declared.headSet(version, true)) {
+            if (!header.getMigratedList().contains(due)) {
+                throw new IllegalArgumentException("the snapshot at " + index + " has reached version " + due
+                        + " without the migration that this build declares, so that migration does not take effect;"
+                        + " declare it for a higher version, and raise the option version");
+            }
+        }
+        migrated.addAll(header.getMigratedList());
+        logged = group;
         if (version > inEffect) {
             announce(version, index);
         }

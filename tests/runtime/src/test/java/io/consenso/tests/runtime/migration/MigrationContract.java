@@ -3,7 +3,6 @@
 package io.consenso.tests.runtime.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
@@ -525,10 +524,9 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
         assertJobs(3);
 
         migrations = Set.of(2, 3);
-        assertThatThrownBy(() -> {
-                    restartAs(only, 3);
-                    run(100);
-                })
+        restartAs(only, 3);
+        run(100);
+        assertThat(cluster.halted().get(only))
                 .hasMessageContainingAll("has reached version 3 without", "a higher version");
     }
 
