@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * are part of the snapshots.
  *
  * <p>Call the methods only while the replica applies the log: in {@code apply}, {@code applyUpdate}, {@code
- * applyPart}, {@code sessionExpired} and {@code historyBegan}. Elsewhere they throw {@link IllegalStateException}, and
+ * applyPart}, {@code sessionExpired} and {@code historyBegan}, and from version 4 of the library on in {@code versionRaised} and {@code
+ * applyPart}. Elsewhere they throw {@link IllegalStateException}, and
  * {@link #digest} does nothing. Past a limit, they throw {@link ConsensusException.Rejected}. The limits are constants,
  * because they must be equal on all replicas.
  */

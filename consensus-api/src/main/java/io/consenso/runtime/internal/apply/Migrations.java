@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.Bytes;
-import io.consenso.DiskState;
 import io.consenso.MigratingState;
 import io.consenso.MigrationStatus;
 import io.consenso.ReplicatedState;
@@ -271,13 +270,9 @@ public final class Migrations {
         try {
             machine.versionRaised(version);
         } catch (Exception e) {
-            // A state in the heap needs the version to read the snapshot.
-            if (machine.feature(DiskState.class).isEmpty()) {
-                String remedy = "it also runs before restore(), so make it work on an empty state";
-                throw halting("versionRaised", version, index, remedy, e);
-            }
+            // The version has taken effect in the snapshot. Released programs may throw here, on their empty state.
             LOG.warn(
-                    "{}: the state machine's versionRaised() threw on files that the snapshot at {} replaces",
+                    "{}: the state machine's versionRaised() threw on a state that the snapshot at {} replaces",
                     context.name(),
                     index,
                     e);

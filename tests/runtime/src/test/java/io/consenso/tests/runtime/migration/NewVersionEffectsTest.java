@@ -71,11 +71,13 @@ class NewVersionEffectsTest extends ClusterTest<StateMachine> {
     }
 
     @Test
-    void aFailureOnTheEmptyStateSaysWhyItRan() {
+    void aFailureOnTheEmptyStateDoesNotPreventTheRestore() {
         needsState = true;
         PeerId only = upgraded();
 
-        assertThatThrownBy(() -> startAgain(only)).hasMessageContainingAll("no sum", "before restore()", "empty state");
+        startAgain(only);
+
+        assertThat(add(only, 0)).isEqualTo(101);
     }
 
     private PeerId upgraded() {
