@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.check;
 
+import java.util.Collection;
 import io.consenso.PeerId;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,6 +49,12 @@ public final class VersionCheck {
                     .forEach(member -> finding.accept(new AssertionError(
                             "the group has version " + version + ", which " + member + " has never supported")));
         }
+    }
+
+    /** Returns whether all other replicas of these run newer builds than this one. */
+    public boolean isOldest(PeerId peer, Collection<PeerId> replicas) {
+        return replicas.stream()
+                .allMatch(other -> other.equals(peer) || running.getOrDefault(other, 0) > running.getOrDefault(peer, 0));
     }
 
     /** Returns the highest version that the group has reached. */

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Ends some runs with a replica that is corrupted on purpose, in one reply or in its whole state. The group must name it
- * with the right entry, and it must halt.
+ * with the right entry, and it must halt. It must not halt if all others run newer builds.
  */
 final class DigestChecks<S extends ReplicatedState> {
     private static final int ATTEMPTS_MAX = 3;
@@ -146,7 +146,7 @@ final class DigestChecks<S extends ReplicatedState> {
         for (int i = 1; ; i++) {
             index = check();
             nodes.verdict().passUntil(this::isFound, group.timeToCatchUp());
-            if (i == ATTEMPTS_MAX || cluster.isHalted(victim) || !isSkipped(result(victim, index))) {
+            if (i == ATTEMPTS_MAX || cluster.isHalted(victim) || isFound() || !isSkipped(result(victim, index))) {
                 break;
             }
             finishSnapshots();
@@ -174,7 +174,7 @@ final class DigestChecks<S extends ReplicatedState> {
 
     /** A replica may first name a later entry, until the digests of the victim have arrived. */
     private boolean isFound() {
-        return cluster.isHalted(victim)
+        return cluster.isHalted(victim) != group.group().isOldest(victim)
                 && cluster.peersWithData().stream()
                         .filter(peer -> !peer.equals(victim))
                         .flatMap(peer -> divergences.reportedBy(peer).stream())
@@ -188,6 +188,10 @@ final class DigestChecks<S extends ReplicatedState> {
                 boolean isTrue = found.isFirst() ? found.index() == index : found.index() >= index;
                 group.require(isTrue && found.isOfState() == isOfState, difference + peer + " reports that " + found);
             });
+        }
+        if (group.group().isOldest(victim)) {
+            nodes.verdict().pass(group.timeouts(10));
+            group.require(!cluster.isHalted(victim), difference + "newer builds must not halt it");
         }
         group.require(isFound(), difference + "does not halt, or no other replica names that entry");
     }

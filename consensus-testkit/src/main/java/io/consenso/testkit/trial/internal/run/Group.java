@@ -198,6 +198,11 @@ final class Group<S extends ReplicatedState> {
         return cluster().setup(peer).number();
     }
 
+    /** Returns whether all other replicas with a state run newer builds than this one. */
+    boolean isOldest(PeerId peer) {
+        return versions.isOldest(peer, cluster().peersWithData());
+    }
+
     /** Returns the version that a replica supports if it starts now. */
     private int version(PeerId peer) {
         return builds.version(peer, cluster().setup(peer));
