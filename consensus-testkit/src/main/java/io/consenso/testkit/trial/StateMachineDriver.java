@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.Schema;
 import io.consenso.SimpleStateMachine;
 import io.consenso.StateMachine;
+import io.consenso.TypedRequest;
 import io.consenso.engine.EngineFactory;
 import io.consenso.testkit.trial.internal.driver.SoleReplica;
 import java.time.Duration;
@@ -75,6 +76,18 @@ public final class StateMachineDriver<C, Q, R, E> implements AutoCloseable {
      */
     public R propose(C command) {
         return schema.replies().decode(replica.propose(schema.commands().encode(command)));
+    }
+
+    /** Applies a command like {@link #propose}, and returns the type of reply that the command declares. */
+    @SuppressWarnings("unchecked") // the request declares that it is a C, and that its reply is a T
+    public <T extends R> T submit(TypedRequest<? extends C, T> command) {
+        return (T) propose((C) command);
+    }
+
+    /** Answers a query like {@link #query(Object)}, and returns the type of reply that the query declares. */
+    @SuppressWarnings("unchecked") // the request declares that it is a Q, and that its reply is a T
+    public <T extends R> T ask(TypedRequest<? extends Q, T> query) {
+        return (T) query((Q) query);
     }
 
     /**
