@@ -32,6 +32,11 @@ public final class MigrationCodec {
         return header.hasMigration() ? Optional.of(header.getMigration()) : Optional.empty();
     }
 
+    /** Returns the length of the changes of the part in the payload of a COMMANDS entry, or 0 if it has none. */
+    public static int changedBytes(Bytes payload) throws MalformedFrameException {
+        return decodeEntry(payload).map(part -> part.getChanges().size()).orElse(0);
+    }
+
     public static MigrationProgress encode(MigrationStatus status) {
         MigrationProgress.Builder progress = MigrationProgress.newBuilder()
                 .setVersion(status.version())

@@ -4,8 +4,10 @@ package io.consenso.testkit.trial.internal.check;
 
 import io.consenso.PeerId;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
+import io.consenso.spi.MalformedFrameException;
 import io.consenso.testkit.engine.EngineObserver;
 import io.consenso.testkit.history.Operation;
 import java.util.HashMap;
@@ -56,7 +58,7 @@ public final class Costs {
             public void polled(PeerId self, Ready<M> ready, LogView log) {
                 for (Entry entry : ready.persist().entries()) {
                     if (entry.kind() == Entry.Kind.COMMANDS) {
-                        loggedBytes += entry.payload().length();
+                        loggedBytes += entry.payload().length() - migratedBytes(entry);
                         entries++;
                     }
                 }
@@ -67,6 +69,15 @@ public final class Costs {
                 replacedDisks++;
             }
         };
+    }
+
+    /** The application decides how much a migration logs, whatever the commands were. */
+    private static int migratedBytes(Entry entry) {
+        try {
+            return MigrationCodec.changedBytes(entry.payload());
+        } catch (MalformedFrameException e) {
+            throw new AssertionError("a replica logs an entry that cannot be decoded", e);
+        }
     }
 
     /** Counts an election. The new leader may log the open requests again. */

@@ -28,11 +28,12 @@ public final class LibraryVersions {
     private final Set<PeerId> upgraded = new HashSet<>();
     private List<? extends SimulatedCluster<?>> groups = List.of();
 
-    public LibraryVersions(Simulation simulation, Environment environment) {
+    /** With {@code mustMigrate}, every run ends with the newest version, because a migration waits for it. */
+    public LibraryVersions(Simulation simulation, Environment environment, boolean mustMigrate) {
         this.simulation = simulation;
         random = simulation.random("library");
         held = random.nextInt(3) == 0 ? random.nextInt(1, NEWEST) : NEWEST;
-        isUpgraded = held < NEWEST && random.nextInt(4) > 0;
+        isUpgraded = held < NEWEST && (random.nextInt(4) > 0 || mustMigrate);
         // Compression would remove the padding of a large state.
         compresses = random.nextInt(6) == 0 && environment.state().bytes() == 0 && !environment.hasLongReplies();
     }

@@ -4,6 +4,7 @@ package io.consenso.testkit.trial.internal.environment;
 
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
+import io.consenso.MigratingState;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param hasEffects whether they are an {@link EffectSource}
  * @param hasViews whether they are a {@link ViewableState}
  * @param isCloseable whether they are {@link AutoCloseable}
+ * @param hasMigrations whether they declare a {@linkplain MigratingState migration}
  */
 public record Machines<S extends ReplicatedState>(
         Function<Supplier<Path>, S> factory,
@@ -33,7 +35,8 @@ public record Machines<S extends ReplicatedState>(
         boolean isDiskState,
         boolean hasEffects,
         boolean hasViews,
-        boolean isCloseable) {
+        boolean isCloseable,
+        boolean hasMigrations) {
 
     /** Creates one state machine to learn the features. */
     public static <S extends ReplicatedState> Machines<S> of(Function<Supplier<Path>, S> factory) {
@@ -50,7 +53,10 @@ public record Machines<S extends ReplicatedState>(
                     sample.feature(DiskState.class).isPresent(),
                     sample.feature(EffectSource.class).isPresent(),
                     sample.feature(ViewableState.class).isPresent(),
-                    sample.feature(AutoCloseable.class).isPresent());
+                    sample.feature(AutoCloseable.class).isPresent(),
+                    sample.feature(MigratingState.class)
+                            .filter(state -> !state.migrationVersions().isEmpty())
+                            .isPresent());
             Standalone.close(sample);
             return machines;
         }

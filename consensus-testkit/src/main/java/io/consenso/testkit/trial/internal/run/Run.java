@@ -135,7 +135,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
                 options.kinds().contains(FaultKind.FAILED_WRITE),
                 verdict,
                 new Application(simulation, verdict::found),
-                new LibraryVersions(simulation, environment),
+                new LibraryVersions(simulation, environment, plan.upgrade().isPresent() && machines.hasMigrations()),
                 plan.upgrade().map(builds -> new Rollout(simulation, builds.old(), builds.next(), machines)),
                 hasRemote ? Optional.of(new RemoteClient(simulation, environment.options())) : Optional.empty());
     }

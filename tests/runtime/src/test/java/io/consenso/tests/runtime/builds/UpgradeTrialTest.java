@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.Command;
+import io.consenso.MigratingState;
 import io.consenso.SimpleStateMachine;
 import io.consenso.StateMachine;
 import io.consenso.paxos.TestedPaxos;
@@ -27,6 +28,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -110,6 +112,64 @@ class UpgradeTrialTest {
         assertThatThrownBy(
                         () -> upgrade(Home.ROCKSDB, 2, Change.STUCK_MIGRATION).runOnce(1))
                 .hasMessageContainingAll("does not reach version 2", "no rate");
+    }
+
+    @Test
+    void aMigrationMayLogMoreThanTheCommands() {
+        assertThat(passes(bulkyMigration(), 1).applied()).isPositive();
+    }
+
+    @Test
+    void aMigrationGetsTheVersionOfTheLibraryThatItNeeds() {
+        // Without a migration, this seed holds the library at version 2 until the end.
+        assertThat(bulkyMigration().runOnce(110).applied()).isPositive();
+    }
+
+    private static Trial<Bulky> bulkyMigration() {
+        return small(
+                Trial.ofUpgrade(Raft.engine(), ApplicationBuild.of(1, Bulky::new), ApplicationBuild.of(2, Bulky::new)));
+    }
+
+    /** Counts the parts of its migration, which has 500 kB. */
+    private static final class Bulky implements StateMachine, MigratingState {
+        private static final int PARTS = 500;
+
+        private long parts;
+
+        @Override
+        public Bytes apply(Command command) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Set<Integer> migrationVersions() {
+            return Set.of(2);
+        }
+
+        @Override
+        public Part planPart(int version, int rowsMax) {
+            return new Part(Bytes.wrap(new byte[1_000]), 1, PARTS - parts - 1);
+        }
+
+        @Override
+        public void applyPart(int version, Bytes changes) {
+            parts++;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return Bytes.ofLong(parts)::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            parts = Bytes.readFrom(in).toLong();
+        }
     }
 
     @Test
