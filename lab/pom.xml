@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.consenso</groupId>
+      <artifactId>consensus-jackson2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.consenso</groupId>
       <artifactId>consensus-testkit</artifactId>
     </dependency>
     <dependency>
