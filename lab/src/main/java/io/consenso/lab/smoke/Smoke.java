@@ -10,6 +10,7 @@ import io.consenso.examples.Protocol;
 import io.consenso.lab.process.Scenario;
 import io.consenso.lab.smoke.autopilot.AutopilotScenario;
 import io.consenso.lab.smoke.crowd.CrowdScenario;
+import io.consenso.lab.smoke.jobs.JobsScenario;
 import io.consenso.lab.smoke.kv.DamageScenario;
 import io.consenso.lab.smoke.kv.FullDiskScenario;
 import io.consenso.lab.smoke.kv.KillScenario;
@@ -59,6 +60,12 @@ public final class Smoke implements Callable<Integer> {
     private int hangSeconds;
 
     @Option(
+            names = "--queued-jobs",
+            defaultValue = "" + JobsScenario.JOBS_MIN,
+            description = "How many jobs the job queue migrates; at least and by default ${DEFAULT-VALUE}.")
+    private int queuedJobs;
+
+    @Option(
             names = "--short",
             description = "Runs each scenario with one engine, and leaves out the long ones unless named.")
     private boolean isShort;
@@ -91,7 +98,8 @@ public final class Smoke implements Callable<Integer> {
                 new LostMajorityScenario(),
                 new LedgerKillScenario(),
                 new DamageScenario(),
-                new AutopilotScenario("kv", isShort));
+                new AutopilotScenario("kv", isShort),
+                new JobsScenario(queuedJobs, true));
     }
 
     private List<Scenario> longScenarios() {
@@ -106,7 +114,8 @@ public final class Smoke implements Callable<Integer> {
                 new LedgerMembersScenario(),
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),
-                new AutopilotScenario("ledger", isShort));
+                new AutopilotScenario("ledger", isShort),
+                new JobsScenario(queuedJobs, false));
     }
 
     private List<Scenario> scenarios() {
@@ -140,6 +149,9 @@ public final class Smoke implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (queuedJobs < JobsScenario.JOBS_MIN) {
+            throw new IllegalArgumentException("--queued-jobs must be at least " + JobsScenario.JOBS_MIN);
+        }
         List<Protocol> protocols = Protocol.allNamed(engine);
         List<Scenario> scenarios = scenarios().stream()
                 .filter(scenario -> part.isEmpty()

@@ -2,20 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.smoke.ledger;
 
-import static io.consenso.lab.Checks.require;
-
-import io.consenso.Divergence;
 import io.consenso.PeerId;
 import io.consenso.client.Admin;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
-import io.consenso.client.StateDigest;
 import io.consenso.examples.DirectoryTree;
 import io.consenso.examples.LocalProcess;
 import io.consenso.examples.Protocol;
 import io.consenso.examples.ledger.LedgerCommand;
 import io.consenso.lab.process.FaultyDisk;
 import io.consenso.lab.process.ProcessCluster;
+import io.consenso.lab.smoke.StateCheck;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,10 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -147,19 +142,7 @@ final class LedgerNodes extends ProcessCluster<LocalProcess> {
         for (String id : ids()) {
             awaitCaughtUp(id);
         }
-        long index = admin.check().get();
-        Set<StateDigest> digests = new HashSet<>();
-        for (String id : ids()) {
-            await("the digest of " + id, () -> {
-                StateDigest digest = admin.checked(PeerId.of(id), index).get();
-                require(digest.problem().isEmpty(), id + " has no digest: " + digest);
-                digest.value().ifPresent(value -> digests.add(digest));
-                return digest.value().isPresent();
-            });
-            List<Divergence> found = admin.divergences(PeerId.of(id)).get();
-            require(found.isEmpty(), id + " reports " + found);
-        }
-        require(digests.size() == 1, "the states differ at entry " + index + ": " + digests);
+        StateCheck.requireEqualStates(this, admin);
     }
 
     @Override
