@@ -11,16 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** The second build of an application. The first one knows only "sell" and writes only the number of pieces. */
-// tag::machine[]
 final class Stock implements StateMachine {
     private int version = 1;
     private long pieces = 100;
     private long returned;
-
-    @Override
-    public void versionRaised(int raised) {
-        version = raised;
-    }
 
     @Override
     public Bytes apply(Command command) {
@@ -30,6 +24,12 @@ final class Stock implements StateMachine {
             default -> throw new IllegalArgumentException("unknown command");
         }
         return Bytes.ofLong(pieces);
+    }
+
+    // tag::snapshot[]
+    @Override
+    public void versionRaised(int raised) {
+        version = raised;
     }
 
     @Override
@@ -52,10 +52,10 @@ final class Stock implements StateMachine {
         pieces = data.readLong();
         returned = version >= 2 ? data.readLong() : 0;
     }
+    // end::snapshot[]
 
     @Override
     public Bytes query(Bytes query) {
         return Bytes.ofLong(returned);
     }
 }
-// end::machine[]

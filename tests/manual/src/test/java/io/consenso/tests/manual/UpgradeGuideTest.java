@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Runs the example in the guide about upgrades. */
+/** Runs the state in the heap of the guide "Change your application". */
 class UpgradeGuideTest extends ClusterTest<Stock> {
     private final Map<PeerId, Integer> builds = new HashMap<>();
 
@@ -31,10 +31,7 @@ class UpgradeGuideTest extends ClusterTest<Stock> {
     }
 
     private static CompletableFuture<Bytes> takeBack(Replica replica) {
-        // tag::propose[]
-        CompletableFuture<Bytes> reply = replica.propose(Bytes.ofUtf8("return"), 2);
-        // end::propose[]
-        return reply;
+        return replica.propose(Bytes.ofUtf8("return"), 2);
     }
 
     @Test
