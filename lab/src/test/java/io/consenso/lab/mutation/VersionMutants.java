@@ -104,6 +104,20 @@ final class VersionMutants {
                         "if (owedRows >= 0) {",
                         "HeapMigrationTest#theMigrationEndsUnderOverload"),
                 mutant(
+                        "unreadable-log-replaced",
+                        "A build that cannot decode its log takes no snapshot when it stops.",
+                        "StateCapture",
+                        "&& !applier.hasUnreadableLog()",
+                        "",
+                        "AdmissionTest#aBuildThatCannotDecodeItsLogLeavesNoSnapshotWhenItIsStopped"),
+                mutant(
+                        "error-of-a-step-halts",
+                        "A step of a migration halts no replica.",
+                        "ApplyLane",
+                        "planned.completeExceptionally(t)",
+                        "fail(t)",
+                        "HeapMigrationTest#anErrorOfAStepHaltsNoReplica"),
+                mutant(
                         "failed-conversion-swallowed",
                         "A version does not take effect if versionRaised throws.",
                         "Migrations",

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.loop;
 
-import io.consenso.runtime.internal.wire.Format;
 import io.consenso.engine.Engine;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Duty;
+import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 
 /**

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.check;
 
-import java.util.Collection;
 import io.consenso.PeerId;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -54,7 +54,8 @@ public final class VersionCheck {
     /** Returns whether all other replicas of these run newer builds than this one. */
     public boolean isOldest(PeerId peer, Collection<PeerId> replicas) {
         return replicas.stream()
-                .allMatch(other -> other.equals(peer) || running.getOrDefault(other, 0) > running.getOrDefault(peer, 0));
+                .allMatch(
+                        other -> other.equals(peer) || running.getOrDefault(other, 0) > running.getOrDefault(peer, 0));
     }
 
     /** Returns the highest version that the group has reached. */

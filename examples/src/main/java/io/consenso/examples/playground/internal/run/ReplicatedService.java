@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.playground.internal.run;
 
-import io.consenso.runtime.ReplicaOptions;
 import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.Member;
@@ -13,6 +12,7 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.examples.Protocol;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
+import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.trace.TracedEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +61,10 @@ public record ReplicatedService(Replica replica, Coordination coordination) impl
                     .engine(engine(protocol, context.timing()))
                     .stateMachine(state)
                     // The seals of later versions would distract from the algorithm.
-                    .options(ReplicaOptions.builder().libraryVersion(3).snapshotOnClose(false).build())
+                    .options(ReplicaOptions.builder()
+                            .libraryVersion(3)
+                            .snapshotOnClose(false)
+                            .build())
                     .start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

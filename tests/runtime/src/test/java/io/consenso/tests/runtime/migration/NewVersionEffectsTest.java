@@ -3,7 +3,6 @@
 package io.consenso.tests.runtime.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.Bytes;
 import io.consenso.Codec;
