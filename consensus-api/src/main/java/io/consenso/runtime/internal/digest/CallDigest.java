@@ -16,7 +16,7 @@ public interface CallDigest {
 
     void timerCancelled(String name, boolean wasSet);
 
-    /** @param value null if the row is deleted */
+    /** Adds a write. The value is null if the row is deleted. */
     void row(String table, Bytes key, @Nullable Bytes value);
 
     void change(Bytes change);

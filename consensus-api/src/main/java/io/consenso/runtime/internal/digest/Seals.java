@@ -120,7 +120,8 @@ public final class Seals {
             Mismatch known = trust.mismatch();
             if (index < base.index()) {
                 continue;
-            } else if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
+            }
+            if (digest != base.digest() && (known == null || isReplacedBy(known, index, build))) {
                 trust.setMismatch(describe(index, digest, calls, build));
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);

@@ -93,7 +93,7 @@ class HeapMigrationTest extends MigrationContract {
         assertThat(problem(only).orElseThrow()).contains("raise commandBytesMax");
     }
 
-    private abstract static class Styled {
+    abstract static class Styled {
         final HeapJobs jobs;
 
         Styled(HeapJobs jobs) {
