@@ -98,8 +98,7 @@ public final class Smoke implements Callable<Integer> {
                 new LostMajorityScenario(),
                 new LedgerKillScenario(),
                 new DamageScenario(),
-                new AutopilotScenario("kv", isShort),
-                new JobsScenario(queuedJobs, true));
+                new AutopilotScenario("kv", isShort));
     }
 
     private List<Scenario> longScenarios() {
@@ -115,6 +114,7 @@ public final class Smoke implements Callable<Integer> {
                 new LedgerPowerScenario(false),
                 new LedgerPowerScenario(true),
                 new AutopilotScenario("ledger", isShort),
+                new JobsScenario(queuedJobs, true),
                 new JobsScenario(queuedJobs, false));
     }
 
