@@ -315,6 +315,10 @@ final class Learner {
             }
             answered(from, reply.chosen());
         }
+        window.repeated(reply.entries().stream()
+                .filter(entry -> knows(entry.index()))
+                .mapToLong(Entry::size)
+                .sum());
         for (Run run : reply.same()) {
             for (long slot = Math.max(run.first(), node.chosen() + 1); slot <= run.last(); slot++) {
                 if (node.records().ballotAt(slot) == run.ballot()) {
