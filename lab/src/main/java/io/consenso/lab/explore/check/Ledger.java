@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  * state is the number of commands. So every check of an answer takes constant time.
  */
 public final class Ledger {
+    private final Map<Long, Integer> firstHistories = new HashMap<>();
     private final Consumer<Violation> violations;
     private final Map<Long, Long> commandAt = new HashMap<>();
     private final Map<Long, Long> positionOf = new HashMap<>();
@@ -108,5 +109,13 @@ public final class Ledger {
 
     private void violate(Violation.Promise promise, String details) {
         violations.accept(new Violation(promise, details));
+    }
+
+    /**
+     * Returns the history for the reply to a command that a replica of this history applies. It is the earlier one if the
+     * replica applies the command again after a recovery, because it must then give the same reply.
+     */
+    public int historyOfReply(long command, int history) {
+        return Math.min(history, firstHistories.computeIfAbsent(command, first -> history));
     }
 }

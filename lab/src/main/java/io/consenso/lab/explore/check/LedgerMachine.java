@@ -38,7 +38,7 @@ public class LedgerMachine implements StateMachine {
     public Bytes apply(Command command) {
         last = command.payload().toLong();
         history.ledger().applied(peer, ++count, last);
-        return query(Bytes.EMPTY);
+        return new Reply(history.ledger().historyOfReply(last, history.number()), count).toBytes();
     }
 
     @Override
