@@ -151,6 +151,8 @@ class ApplicationCallsTest {
                             .version(2)
                             .servesClients(true)
                             .snapshotOnClose(false)
+                            // Each method throws only once, so a replay has other outcomes.
+                            .haltOnDivergence(false)
                             .build())
                     .listener(application)
                     .start());
@@ -159,6 +161,7 @@ class ApplicationCallsTest {
         private void commandsAndQueries(Replica replica) throws Exception {
             // A primary would execute a command again if the version rose meanwhile.
             while (replica.status().version().application() < 2) {
+                assertThat(replica.status().fault()).isEmpty();
                 LockSupport.parkNanos(1_000_000);
             }
             for (int methods = style == StateMachine.class ? 1 : 2; methods > 0; methods--) {

@@ -136,6 +136,8 @@ final class RudeApplication implements ReplicaListener {
         }
 
         public void versionRaised(int version) {
+            // An exception here halts the replica.
+            calls.add("versionRaised");
             call("versionRaised");
         }
 
