@@ -95,6 +95,8 @@ final class IdleChecks<S extends ReplicatedState> {
         long end = cluster.isWitness(peer) || first.machines().hasEffects()
                 ? cluster.status(peer).snapshotIndex()
                 : log.lastIndex();
-        return end - log.floor().index() > environment.options().trailingEntries() + 2;
+        // The seal follows the snapshot, and for a witness the leader may add an empty entry after it.
+        int later = plan.cluster().hasWitness() ? 4 : 3;
+        return end - log.floor().index() > environment.options().trailingEntries() + later;
     }
 }
