@@ -16,7 +16,7 @@ import io.consenso.storage.rocksdb.state.Tables;
 import java.util.List;
 import java.util.Objects;
 
-/** Version 1 of the {@link JobQueue}. It stands for released code, so it never changes. */
+/** Version 1 of the {@link JobQueue}. It represents released code, so it never changes. */
 public final class ReleasedJobQueue
         extends RocksStateMachine<ReleasedJobQueue.Change, ReleasedJobQueue.Find, ReleasedJobQueue.Answer, Bytes> {
     // tag::types[]

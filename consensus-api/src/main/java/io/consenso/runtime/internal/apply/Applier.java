@@ -75,7 +75,6 @@ final class Applier {
     /** The index of the last entry that changed the state machine or a session's last sequence number. */
     private long changedAt;
 
-    private boolean hasUnreadableLog;
     private boolean isOnlySeal;
     private boolean isCheck;
     private boolean isReplayedCheck;
@@ -201,7 +200,7 @@ final class Applier {
 
     /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
     boolean hasUnreadableLog() {
-        return hasUnreadableLog;
+        return calls.hasUnreadableLog();
     }
 
     /** Returns whether the last COMMANDS entry has nothing but a seal. */
@@ -330,11 +329,6 @@ final class Applier {
             Reply reply = block.isRejected(sequence)
                     ? Reply.rejection(isPaired ? companion : Admission.REFUSAL)
                     : calls.apply(new Command(index, ordinal, timeMillis, seed, session.id(), payload), companion);
-            if (reply.isRejection()
-                    && !block.isRejected(sequence)
-                    && reply.bytes().equals(Admission.REFUSAL)) {
-                hasUnreadableLog |= outcomes.replay().covers(index, timeMillis);
-            }
             session.applied(sequence, reply);
             changedAt = index;
             if (replies != null) {

@@ -26,6 +26,7 @@ final class MachineCalls {
     private final @Nullable CommandEffects effects;
     private final boolean hasAdmission;
     private boolean hasRejected;
+    private boolean hasUnreadableLog;
 
     MachineCalls(
             ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
@@ -64,13 +65,17 @@ final class MachineCalls {
         Reply reply = call(command, companion);
         outcomes.calls().end(command.payload(), reply);
         // Timers have no session, and are not checked before they enter the log.
-        if (reply.isRejection()
-                && hasAdmission
-                && command.session() != 0
-                && reply.bytes().equals(Admission.REFUSAL)) {
-            outcomes.undecodable(command);
+        if (reply.isRejection() && command.session() != 0 && reply.bytes().equals(Admission.REFUSAL)) {
+            hasUnreadableLog |= outcomes.replay().covers(command.index(), command.timeMillis());
+            if (hasAdmission) {
+                outcomes.undecodable(command);
+            }
         }
         return reply;
+    }
+
+    boolean hasUnreadableLog() {
+        return hasUnreadableLog;
     }
 
     private Reply call(Command command, Bytes companion) {

@@ -98,7 +98,7 @@ final class Dispute {
         } else if (stops && lost.isPresent() && (inherited.isEmpty() || isSettled)) {
             halt(problem.orElseThrow());
         } else if (open == null && !trust.maySeal()) {
-            // Its clients would get no replies, and nobody would correct its seals.
+            // Its clients would get no replies, and only another leader can correct its seals.
             events.handOver(sides.opponents().stream()
                     .filter(peer -> !opinions.reportOf(peer).getReplays())
                     .toList());

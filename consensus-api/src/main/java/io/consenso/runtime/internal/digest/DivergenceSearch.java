@@ -120,7 +120,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         forget(context.self());
     }
 
-    /** Ends what is known of a member if it has come back with another storage, and so without its state. */
+    /** Forgets a member's reports and verdicts if its storage has changed, because its state is then gone. */
     public void heard(PeerId member, long storageId) {
         if (opinions.of(member).filter(last -> last.storageId() != storageId).isPresent()) {
             forget(member);

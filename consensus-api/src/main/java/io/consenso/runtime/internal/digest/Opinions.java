@@ -62,7 +62,7 @@ final class Opinions {
                 .count();
     }
 
-    /** Returns the votes of members that agree on the whole state. Nobody knows when such a difference has begun. */
+    /** Returns the votes of members that agree on the whole state. The start of such a difference is unknown. */
     long votesOnState(Collection<PeerId> agreeing) {
         return agreeing.stream()
                 .filter(member -> reportOf(member).getCopiedAt() == 0)

@@ -92,7 +92,7 @@ public final class DigestComparison {
         });
     }
 
-    /** Records the storage of an accepted frame. A dispute with a member ends when it returns with another one. */
+    /** Records the storage of an accepted frame. A dispute with a member ends when its storage changes. */
     void heard(PeerId from, long storageId) {
         if (search != null) {
             search().heard(from, storageId);
@@ -108,7 +108,11 @@ public final class DigestComparison {
     /** Returns whether this replica has applied all that was committed before its start, and is in no dispute. */
     boolean isSound() {
         Trust trust = features.outcomes().trust();
-        return operations.catchUp().isReachedBy(apply.appliedIndex()) && trust.isUndisputed();
+        return isCaughtUp() && trust.isUndisputed();
+    }
+
+    private boolean isCaughtUp() {
+        return operations.catchUp().isReachedBy(apply.appliedIndex());
     }
 
     /** Returns the replicas that are known to differ. Any thread. */
@@ -176,7 +180,7 @@ public final class DigestComparison {
 
         @Override
         public boolean hasCaughtUp() {
-            return operations.catchUp().isReachedBy(apply.appliedIndex());
+            return isCaughtUp();
         }
 
         @Override

@@ -216,7 +216,7 @@ final class ReplicaAssembly {
             endLanes(wait, release);
             return;
         }
-        // The snapshot may still write, so nobody else may have the group or the storage.
+        // The snapshot may still write, so the group and the storage must stay reserved.
         LOG.warn("{}: the last snapshot hangs; the storage stays open until it has ended", context.name());
         Host host = context.node().host();
         Host.Lane closing = host.lane(context.name() + "-close");

@@ -68,7 +68,7 @@ public record CommandBlock(
         return with(first, writer.finish(), marked.rejections);
     }
 
-    /** Returns the end of this block, which has these commands from this sequence number on, with another floor. */
+    /** Returns a block with the remaining commands, from this sequence number on. It keeps their rejections. */
     public CommandBlock rest(long newFloor, long newFirst, Bytes newCommands) {
         int skipped = (int) (newFirst - first);
         List<Integer> left = rejections.stream()
