@@ -43,7 +43,6 @@ public final class Seals {
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
-    /** The end of the log when the leader changed. Loop lane only. */
     private long inheritedTo;
 
     /** @param mismatchChanged called on the apply lane, without a lock */
@@ -165,6 +164,11 @@ public final class Seals {
     @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
     private void count(long bytes) {
         unsealedBytes += bytes;
+    }
+
+    /** Returns the end of the log when the leader changed. Entries up to there are of earlier leaders. Loop lane. */
+    public long inheritedTo() {
+        return inheritedTo;
     }
 
     /** Returns whether this leader may seal. It must first have compared itself with the seals of earlier ones. Loop lane. */

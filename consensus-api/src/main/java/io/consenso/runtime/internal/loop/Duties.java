@@ -11,8 +11,9 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import java.util.List;
 
 /**
- * Derives sleep, the timer and the {@link ShortPath} from the list of duties. A steady replica knows that all of them are
- * idle, so it asks only for its routine: the log, the requests and the timers of the state machine. Loop lane only.
+ * Derives sleep, the timer and the {@link ShortPath} from the list of duties. A steady replica asks only for its routine:
+ * the log, the requests, the timers of the state machine and the routine duties. It knows that the others are idle. Loop
+ * lane only.
  */
 final class Duties {
     private final MemberKind kind;
@@ -20,6 +21,7 @@ final class Duties {
     private final LocalRequests requests;
     private final StateFeatures features;
     private final Duty[] all;
+    private final Duty[] routine;
 
     Duties(MemberKind kind, LogTail tail, LocalRequests requests, StateFeatures features, List<Duty> all) {
         this.kind = kind;
@@ -27,25 +29,31 @@ final class Duties {
         this.requests = requests;
         this.features = features;
         this.all = all.toArray(Duty[]::new);
+        routine = all.stream().filter(Duty::isRoutine).toArray(Duty[]::new);
     }
 
     /** Returns whether this replica has no work and its whole log is committed. */
     boolean allowSleep(Progress progress, boolean isSteady) {
         return kind.isSettled(progress.commitIndex(), tail.lastIndex())
                 && requests.isIdle()
-                && (isSteady || !isAnyAtLeast(Duty.State.BUSY, progress))
+                && !isAnyBusy(isSteady ? routine : all, progress)
                 // A follower must find out if the leader, which would fire the timer, is gone.
                 && !features.isTimerDue();
     }
 
-    /** Returns whether only new inputs can give a duty work. Call it at the end of a full run. */
+    /** Returns whether only new inputs can give a duty work that needs a full run. Call it at the end of a full run. */
     boolean allowShortPath(Progress progress) {
-        return !isAnyAtLeast(Duty.State.WATCHING, progress);
+        for (Duty duty : all) {
+            if (!duty.isRoutine() && duty.state(progress) != Duty.State.IDLE) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private boolean isAnyAtLeast(Duty.State state, Progress progress) {
-        for (Duty duty : all) {
-            if (duty.state(progress).compareTo(state) >= 0) {
+    private static boolean isAnyBusy(Duty[] duties, Progress progress) {
+        for (Duty duty : duties) {
+            if (duty.state(progress) == Duty.State.BUSY) {
                 return true;
             }
         }
@@ -59,10 +67,8 @@ final class Duties {
      */
     long wakeAt(boolean isSteady, int slowdown, long nowNanos) {
         long wakeAt = requests.wakeAt(nowNanos, slowdown);
-        if (!isSteady) {
-            for (Duty duty : all) {
-                wakeAt = Math.min(wakeAt, duty.wakeAt(nowNanos));
-            }
+        for (Duty duty : isSteady ? routine : all) {
+            wakeAt = Math.min(wakeAt, duty.wakeAt(nowNanos));
         }
         return wakeAt;
     }

@@ -9,6 +9,7 @@ import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
+import io.consenso.runtime.internal.digest.Seals;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.member.IdentityProposal;
@@ -33,9 +34,8 @@ final class GroupEntries implements Duty {
     private final VersionAgreement versions;
     private final IdentityProposal identity;
     private final MigrationTurn migration;
-
-    /** The last index of the log when the leader changed. Entries up to here are of earlier leaders. */
-    private long inheritedTo;
+    private final Seals seals;
+    private final IdleSeal idleSeal;
 
     private boolean delaysCommands;
     private boolean isConsulted;
@@ -58,6 +58,12 @@ final class GroupEntries implements Duty {
                 context.self(), context.version(), apply.features().migrations()::loggable);
         identity = new IdentityProposal(context);
         migration = new MigrationTurn(context, tail, apply, ordering);
+        seals = apply.features().outcomes().seals();
+        idleSeal = new IdleSeal(tail, apply, ordering);
+    }
+
+    IdleSeal idleSeal() {
+        return idleSeal;
     }
 
     VersionAgreement versions() {
@@ -66,7 +72,7 @@ final class GroupEntries implements Duty {
 
     /** Returns whether this leader has applied what earlier leaders may have logged about the version of the group. */
     boolean knowsVersion() {
-        return apply.appliedIndex() >= inheritedTo;
+        return apply.appliedIndex() >= seals.inheritedTo();
     }
 
     /**
@@ -144,8 +150,7 @@ final class GroupEntries implements Duty {
         versions.leaderChanged();
         migration.reset();
         identity.mayBeLost();
-        inheritedTo = tail.lastIndex();
-        apply.features().outcomes().seals().leaderChanged(inheritedTo);
+        seals.leaderChanged(tail.lastIndex());
     }
 
     /** Allows the last proposals to be repeated, because the engine has refused some. */

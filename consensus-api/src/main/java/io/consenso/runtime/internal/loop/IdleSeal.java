@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.loop;
 
 import io.consenso.engine.Engine;
+import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.node.Duty;
@@ -10,10 +11,9 @@ import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 
 /**
- * Seals the outcomes of the last commands when no further entry has taken them along. It belongs to the routine of a
- * leader, so it also works on the {@link ShortPath}. Loop lane only.
+ * Seals the outcomes of the last commands when no further entry has taken them along. Loop lane only.
  */
-final class IdleSeal {
+final class IdleSeal implements Duty {
     /** A shorter wait would double the entries of more workloads. Outcomes have no seal for this long. */
     private static final long WAIT_NANOS = Duration.ofMillis(50).toNanos();
 
@@ -24,7 +24,7 @@ final class IdleSeal {
     /** The end of the log when the wait began; -1 if the next one must begin. */
     private long lastIndex = -1;
 
-    private long dueAtNanos = Duty.NEVER;
+    private long dueAtNanos = NEVER;
 
     IdleSeal(LogTail tail, ApplyLane apply, Ordering ordering) {
         this.tail = tail;
@@ -34,25 +34,39 @@ final class IdleSeal {
 
     /** Call it before a poll, if this replica may propose. One that is about to stop does not wait. */
     void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
-        if (dueAtNanos != Duty.NEVER && (isStopping || nowNanos >= dueAtNanos)) {
+        if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos)) {
             // An entry would outdate the part of a migration that is being planned.
             boolean isDone = !ordering.isHeld()
                     && apply.appliedIndex() >= tail.lastIndex()
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
                     && !ordering.proposeSeal(engine);
-            dueAtNanos = isDone ? Duty.NEVER : nowNanos + WAIT_NANOS;
+            dueAtNanos = isDone ? NEVER : nowNanos + WAIT_NANOS;
         }
     }
 
-    /** Follows a poll. Returns when {@link #proposeIfDue} must be called, or {@link Duty#NEVER}. */
-    long follow(boolean mayPropose, long nowNanos) {
+    /** Follows a poll. */
+    void follow(boolean mayPropose, long nowNanos) {
         if (!mayPropose || !Format.SEALS.isPartOf(apply.version())) {
             lastIndex = -1;
-            dueAtNanos = Duty.NEVER;
+            dueAtNanos = NEVER;
         } else if (lastIndex != tail.lastIndex()) {
             lastIndex = tail.lastIndex();
             dueAtNanos = nowNanos + WAIT_NANOS;
         }
+    }
+
+    @Override
+    public State state(Progress progress) {
+        return dueAtNanos == NEVER ? State.IDLE : State.BUSY;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
         return dueAtNanos;
+    }
+
+    @Override
+    public boolean isRoutine() {
+        return true;
     }
 }

@@ -107,7 +107,9 @@ final class Operations {
         search =
                 new SuccessorSearch(context.self(), protocol, log, frames, fetches, refusals, current, space, transfer);
         commits = new CommitWatch(context.name(), log.tail(), setup.timeoutNanos(), pacing, search);
-        List<Duty> all = List.of(current, transfer, changes, naming, invitations, groupEntries, space, demand, catchUp);
+        Duty seal = groupEntries.idleSeal();
+        List<Duty> all =
+                List.of(current, transfer, changes, naming, invitations, groupEntries, seal, space, demand, catchUp);
         duties = new Duties(setup.kind(), log.tail(), requests, apply.features(), all);
     }
 

@@ -21,7 +21,6 @@ import io.consenso.runtime.internal.log.ReplicaLog;
 import io.consenso.runtime.internal.loop.LoopLane.Place;
 import io.consenso.runtime.internal.loop.LoopLane.Reason;
 import io.consenso.runtime.internal.member.GroupFormation;
-import io.consenso.runtime.internal.node.Duty;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.node.SpaceReserve;
 import io.consenso.runtime.internal.pace.Pacing;
@@ -120,7 +119,6 @@ public final class ReplicaLoop<M> {
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
         ordering = new Ordering(context, setup, lane, requests, apply, memory);
-        idleSeal = new IdleSeal(tail, apply, ordering);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
         GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
@@ -129,6 +127,7 @@ public final class ReplicaLoop<M> {
                 context, setup, lane, log, frames, apply, snapshots, formation, demand, pacing, readAhead, restored);
         isMember = current::isMember;
         groupEntries = new GroupEntries(context, setup, tail, apply, ordering, supplier);
+        idleSeal = groupEntries.idleSeal();
         SnapshotTransfer fetches = snapshots.transfer();
         operations = new Operations(
                 context,
@@ -308,6 +307,7 @@ public final class ReplicaLoop<M> {
             operations.fetch(progress);
         }
         expireRequests(progress.leader(), now);
+        idleSeal.follow(mayPropose(progress), now);
         settle(progress, isFull, now);
         // The next run must show the change to all parts.
         shortPath.leaveUnless(isSame);
@@ -363,9 +363,7 @@ public final class ReplicaLoop<M> {
 
     /** Sleeps if the group is idle, returns unused memory, and sets the timer. */
     private void settle(Progress progress, boolean isFull, long now) {
-        long sealAt = idleSeal.follow(mayPropose(progress), now);
-        boolean maySleep = sealAt == Duty.NEVER && duties.allowSleep(progress, !isFull);
-        long wakeAt = Math.min(sealAt, pacing.settle(progress, maySleep, isMember, now));
+        long wakeAt = pacing.settle(progress, duties.allowSleep(progress, !isFull), isMember, now);
         if (pacing.isAsleep()) {
             tail.release();
         } else {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a run of the loop skip the work whose inputs have not changed. Loop lane only.
  *
- * <p>A replica is <em>steady</em> if all {@link Duties} were idle at the end of its last full run. A run then skips
+ * <p>A replica is <em>steady</em> if its {@link Duties} allowed that at the end of its last full run. A run then skips
  * {@link Operations}, {@link GroupEntries} and the checks of the members. A frame of the engine whose envelope differs
  * from the last one of its sender only in the write counts also skips the checks of the envelope, because they would have
  * the same results. Every other frame, every input or wake-up for a duty, and every change of the role, the leader or the

@@ -9,8 +9,8 @@ import java.time.Duration;
  * Work of the loop besides commands and queries. The loop has one list of duties, from which it derives whether the
  * replica may sleep, whether a run may take the short path, and when its timer fires.
  *
- * <p>Only full runs ask the duties. If another thread gives a duty work, it must wake the loop for a full run. The methods
- * run on the loop lane, and change nothing.
+ * <p>Only full runs ask a duty, unless it {@linkplain #isRoutine is routine}. If another thread gives it work, that thread
+ * must wake the loop for a full run. The methods run on the loop lane, and change nothing.
  */
 public interface Duty {
     long NEVER = Long.MAX_VALUE;
@@ -39,6 +39,11 @@ public interface Duty {
      */
     default long wakeAt(long nowNanos) {
         return NEVER;
+    }
+
+    /** Returns whether it also works on the short path. Every run then asks it, and no state of it demands a full run. */
+    default boolean isRoutine() {
+        return false;
     }
 
     /** Returns the result of {@link #wakeAt} for a duty that polls while the condition holds. */
