@@ -45,6 +45,9 @@ public final class Seals {
 
     private long inheritedTo;
 
+    /** The last entry that a warning has named as replayed without a seal. */
+    private long warnedTo;
+
     /** @param mismatchChanged called on the apply lane, without a lock */
     Seals(ReplicaContext context, Trust trust, Replay replay, Runnable mismatchChanged) {
         this.context = context;
@@ -181,6 +184,9 @@ public final class Seals {
         if (unsealed.isEmpty() || unsealed.getLast().index() <= takenTo || !maySeal(appliedIndex)) {
             return Bytes.EMPTY;
         }
+        if (takenTo < inheritedTo) {
+            warnIfReplayed();
+        }
         writer.begin(context.version().application());
         for (EntryOutcome outcome : unsealed) {
             if (outcome.index() > takenTo) {
@@ -191,6 +197,27 @@ public final class Seals {
             }
         }
         return writer.end();
+    }
+
+    /** The seals of earlier leaders are applied, so none covers the old outcomes that are left. */
+    private void warnIfReplayed() {
+        long first = unsealed.element().index();
+        long last = 0;
+        for (EntryOutcome outcome : unsealed) {
+            if (outcome.index() > inheritedTo || !replay.covers(outcome.index(), outcome.timeMillis())) {
+                break;
+            }
+            last = outcome.index();
+        }
+        if (last > warnedTo) {
+            warnedTo = last;
+            LOG.warn(
+                    "{}: the outcomes of {} were computed anew and could not be compared, because the log has no seal"
+                            + " for them. If the build has changed since they were logged, callers may have got other"
+                            + " replies, and the new outcomes hold; replyAfterSeal prevents that",
+                    context.name(),
+                    first == last ? "entry " + first : "the entries " + first + " to " + last);
+        }
     }
 
     /**

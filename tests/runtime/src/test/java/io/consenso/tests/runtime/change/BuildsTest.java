@@ -14,6 +14,7 @@ import io.consenso.runtime.Replica;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.change.Account.Build;
 import io.consenso.tests.runtime.fixture.ClusterTest;
+import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,13 @@ abstract class BuildsTest extends ClusterTest<Account> {
                 process.call(() -> CompletableFuture.completedFuture(
                         Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()))),
                 SOON);
+    }
+
+    /** Returns the new warnings of leaders that have sealed outcomes which they could not compare. */
+    static List<String> uncompared(Warnings warnings) {
+        return warnings.take().stream()
+                .filter(line -> line.contains("computed anew"))
+                .toList();
     }
 
     void check() {

@@ -8,6 +8,7 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.tests.runtime.change.Account.Build;
 import io.consenso.tests.runtime.fixture.Protocol;
+import io.consenso.tests.runtime.fixture.Warnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,57 @@ class SealTest extends BuildsTest {
         run(5_000);
 
         assertThat(cluster.halted()).containsOnlyKeys(only);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLeaderWarnsOnceOfReplayedOutcomesWithoutASeal(int size) {
+        try (Warnings warnings = new Warnings()) {
+            PeerId leader = begin(size);
+            add(leader, 100);
+            long index = cluster.status(leader).commitIndex();
+            restart(cluster.peers(), Build.ADDS_36, 1);
+            assertAllServe(37);
+            add(leader, 1);
+
+            assertThat(uncompared(warnings))
+                    .singleElement()
+                    .asString()
+                    .contains("the outcomes of entry " + index + " were", "If the build has changed");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "3, true", "3, false"})
+    void noLeaderWarnsAfterAPlannedStopOrAnIdleCrash(int size, boolean takesSnapshot) {
+        options.snapshotOnClose(takesSnapshot);
+        try (Warnings warnings = new Warnings()) {
+            PeerId leader = begin(size);
+            add(leader, 100);
+            node(leader).run(replica(leader)::close);
+            run(20);
+            restart(cluster.peers(), Build.FIRST, 1);
+            add(leader, 100);
+            run(200);
+            restart(cluster.peers(), Build.FIRST, 1);
+            assertAllServe(201);
+
+            assertThat(uncompared(warnings)).isEmpty();
+        }
+    }
+
+    @Test
+    void aReplicaThatHasBeenRunningDoesNotWarnWhenItTakesOver() {
+        try (Warnings warnings = new Warnings()) {
+            PeerId leader = begin(3);
+            add(leader, 100);
+            cluster.crash(leader);
+            add(others(leader).get(0), 1);
+            restart(List.of(leader), Build.FIRST, 1);
+            assertAllServe(102);
+
+            assertThat(uncompared(warnings)).isEmpty();
+        }
     }
 
     @Test
