@@ -281,9 +281,9 @@ final class RuntimeMutants {
                 mutant(
                         "reply-given-to-the-wrong-command",
                         "Each command gets its own reply.",
-                        "Applier",
-                        "answers.add(session.lastSequence() - part.size() + 1,",
-                        "answers.add(block.first(),"),
+                        "Answers",
+                        "addOwn(session.lastSequence() - part.size() + 1,",
+                        "addOwn(block.first(),"),
                 mutant(
                         "reply-of-another-session-taken",
                         "A session gets only its own replies.",
@@ -293,7 +293,7 @@ final class RuntimeMutants {
                 mutant(
                         "restored-replies-shifted",
                         "A stored reply belongs to the same command after a restore.",
-                        "Applier",
+                        "Answers",
                         "long first = session.lastSequence() - replies.size() + 1;",
                         "long first = session.lastSequence() - replies.size();",
                         "ReplicaProposalTest#r33_aCommandWhoseSessionComesBySnapshotIsAnsweredAndAppliedOnce"));

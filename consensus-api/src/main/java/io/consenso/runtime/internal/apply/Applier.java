@@ -16,7 +16,6 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
-import io.consenso.runtime.internal.request.Proposals;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.request.Reply;
 import io.consenso.runtime.internal.request.Sessions;
@@ -33,8 +32,6 @@ import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -44,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies log entries to the state machine and the sessions. The result depends only on the log, so it is the same on
- * every replica. Also completes this replica's own proposals. Apply lane only.
+ * every replica. Passes the replies to {@link Answers}. Apply lane only.
  */
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
@@ -54,8 +51,7 @@ final class Applier {
     private final ReplicatedState machine;
     private final Sessions sessions;
     private final ReplicationStyle.Preparation preparation;
-    private final Proposals proposals;
-    private final OwnReplies answers;
+    private final Answers answers;
     private final OwnSession own;
     private final RemoteSessions remote;
     private final Runnable wake;
@@ -92,8 +88,7 @@ final class Applier {
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
-        proposals = requests.proposals();
-        answers = new OwnReplies(proposals);
+        answers = new Answers(requests, wake);
         own = requests.session();
         remote = requests.remote();
         this.wake = wake;
@@ -146,7 +141,7 @@ final class Applier {
         if (batch.style() != replication.style()) {
             replication.requireSame(batch.style(), "entry " + entry.index());
         }
-        if (!outcomes.beginEntry(batch.seal()) && batch.blocks().stream().anyMatch(this::isAwaitedHere)) {
+        if (!outcomes.beginEntry(batch.seal()) && batch.blocks().stream().anyMatch(answers::isAwaited)) {
             outcomes.stall();
             return;
         }
@@ -192,10 +187,6 @@ final class Applier {
         outcomes.endEntry(entry.index(), timeMillis);
         announce.accept(entry);
         answers.deliver();
-    }
-
-    private boolean isAwaitedHere(CommandBlock block) {
-        return block.open().isEmpty() && (block.session() == own.id() || remote.hasOwner(block.session()));
     }
 
     /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
@@ -308,13 +299,13 @@ final class Applier {
         Sessions.Session session = sessions.use(block.session()).orElse(null);
         boolean mine = block.session() == own.id();
         if (session == null) {
-            noteExpired(block);
+            answers.noteExpired(block);
             return firstOrdinal;
         }
         session.forgetBelow(block.floor());
         long index = entry.index();
         boolean hasOwner = mine || remote.hasOwner(block.session());
-        BlockReplies replies = hasOwner ? new BlockReplies(entry, block, session, mine, announce) : null;
+        Answers.OfBlock replies = hasOwner ? answers.ofBlock(entry, block, session, mine, announce) : null;
         long sequence = block.first();
         int ordinal = firstOrdinal;
         boolean isPaired = replication.isPaired();
@@ -341,65 +332,6 @@ final class Applier {
         return ordinal;
     }
 
-    /** Passes the replies of a block to its owner in parts of a limited size. */
-    private final class BlockReplies {
-        private final Entry entry;
-        private final CommandBlock block;
-        private final Sessions.Session session;
-        private final boolean mine;
-        private final Consumer<Entry> announce;
-        private List<Reply> part = new ArrayList<>(1);
-        private long partBytes;
-        private boolean hasPassed;
-
-        BlockReplies(
-                Entry entry, CommandBlock block, Sessions.Session session, boolean mine, Consumer<Entry> announce) {
-            this.entry = entry;
-            this.block = block;
-            this.session = session;
-            this.mine = mine;
-            this.announce = announce;
-        }
-
-        /** Adds the reply to the last command of the session. */
-        void add(Reply reply) {
-            part.add(reply);
-            partBytes += reply.heapBytes();
-            if (partBytes >= Reply.HELD_BYTES_MAX) {
-                pass(false);
-            }
-        }
-
-        /** Passes the rest. After a gap, the owner must send its commands again. */
-        void finish(boolean isGap) {
-            if (!part.isEmpty() || !hasPassed) {
-                pass(isGap);
-            }
-            if (mine && isGap) {
-                answers.then(() -> askAgain(block));
-            }
-        }
-
-        private void pass(boolean isGap) {
-            remote.applied(entry.index(), block, session, part, isGap);
-            if (mine && !part.isEmpty()) {
-                answers.add(session.lastSequence() - part.size() + 1, part, partBytes);
-            }
-            part = new ArrayList<>();
-            partBytes = 0;
-            hasPassed = true;
-            if (answers.isFull()) {
-                announce.accept(entry);
-                answers.deliver();
-            }
-        }
-    }
-
-    private void askAgain(CommandBlock block) {
-        proposals.missing(block.attempt());
-        wake.run();
-    }
-
     private void expire(long session, Entry entry) {
         remote.end(session);
         changedAt = entry.index();
@@ -412,45 +344,17 @@ final class Applier {
      */
     private void skipStale(CommandBlock block) {
         if (sessions.use(block.session()).isEmpty()) {
-            noteExpired(block);
+            answers.noteExpired(block);
         } else if (block.session() == own.id()) {
-            askAgain(block);
+            answers.askAgain(block);
         } else {
             remote.end(block.session());
         }
     }
 
-    private void noteExpired(CommandBlock block) {
-        remote.end(block.session());
-        if (own.expired(block.session())) {
-            proposals.sessionExpired();
-            wake.run();
-        }
-    }
-
-    /**
-     * Answers this replica's proposals after a snapshot was restored. The skipped entries may have contained its
-     * commands. The replies to them are in the restored session.
-     */
+    /** Answers this replica's proposals after a snapshot was restored. */
     void answerFromRestored() {
-        long id = own.id();
-        if (id == 0) {
-            return;
-        }
-        sessions.find(id)
-                .ifPresentOrElse(
-                        session -> {
-                            List<Reply> replies = session.replies();
-                            long first = session.lastSequence() - replies.size() + 1;
-                            proposals.answersLostBelow(first);
-                            proposals.answer(first, replies);
-                        },
-                        () -> {
-                            if (own.expired(id)) {
-                                proposals.sessionLost();
-                            }
-                        });
-        wake.run();
+        answers.answerFrom(sessions);
     }
 
     /** Returns the runtime data that a snapshot contains in addition to the state. */
