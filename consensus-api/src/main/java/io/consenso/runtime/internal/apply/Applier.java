@@ -30,6 +30,7 @@ import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
 import io.consenso.spi.MalformedFrameException;
 import java.io.IOException;
 import java.util.Optional;
@@ -84,6 +85,7 @@ final class Applier {
             LocalRequests requests,
             Sessions sessions,
             StateFeatures features,
+            Host.Lane lane,
             Runnable wake) {
         this.context = context;
         this.replication = replication;

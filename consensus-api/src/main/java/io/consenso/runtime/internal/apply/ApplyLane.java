@@ -131,7 +131,7 @@ public final class ApplyLane {
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
-        applier = new Applier(context, replication, requests, sessions, features, events::wake);
+        applier = new Applier(context, replication, requests, sessions, features, lane, events::wake);
         queries = new QueryRunner(context, machine, features.views(), requests, this::isEnding, events::fault);
         this.tail = tail;
         this.requests = requests;
