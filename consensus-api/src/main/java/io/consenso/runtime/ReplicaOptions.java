@@ -172,6 +172,10 @@ public final class ReplicaOptions {
         return set.haltOnDivergence;
     }
 
+    public boolean replyAfterSeal() {
+        return set.replyAfterSeal;
+    }
+
     public int groupsAtFullSpeed() {
         return set.groupsAtFullSpeed;
     }
@@ -257,6 +261,7 @@ public final class ReplicaOptions {
         private long feedBytesMax = 16L << 20;
         private int parallelQueriesMax = 8;
         private Optional<Boolean> haltOnDivergence = Optional.empty();
+        private boolean replyAfterSeal;
 
         private Builder() {}
 
@@ -478,6 +483,16 @@ public final class ReplicaOptions {
          */
         public Builder haltOnDivergence(boolean halts) {
             haltOnDivergence = Optional.of(halts);
+            return this;
+        }
+
+        /**
+         * Sets whether the reply to a command waits until the log also has its outcome. Then no later build can silently
+         * compute another one, even if all members crash just after the reply. A command takes two rounds instead of one.
+         * Set it on all members. It has no effect below library version 4. Default: false.
+         */
+        public Builder replyAfterSeal(boolean waits) {
+            replyAfterSeal = waits;
             return this;
         }
 

@@ -214,7 +214,7 @@ final class FeatureMutants {
                                 "idle-end-not-sealed",
                                 "An idle leader seals its last outcomes.",
                                 "IdleSeal",
-                                "&& !ordering.proposeSeal(engine)",
+                                "&& !ordering.proposeSeal(engine, isAwaited)",
                                 "")
                         .foundBy("SealTest#aSoleMemberStops"),
                 mutant(
@@ -224,6 +224,20 @@ final class FeatureMutants {
                                 "appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) &&",
                                 "")
                         .foundBy("SealTest#aSoleMemberStopsInMultiPaxos"),
+                mutant(
+                                "reply-before-seal",
+                                "With replyAfterSeal, a reply waits for the seal of its entry.",
+                                "Seals",
+                                "unsealed.isEmpty() && confirmedTo >= base.index() ?",
+                                "confirmedTo >= base.index() ?")
+                        .foundBy("ReplyAfterSealTest#aCrashKeepsTheReplyOfASoleMember"),
+                mutant(
+                                "held-command-applied-again",
+                                "A command whose reply is held does not move to a new session.",
+                                "Answers",
+                                "gate.sessionEnds();",
+                                "")
+                        .foundBy("ReplyAfterSealTest#aCommandWhoseSessionExpiresBeforeItsSealIsNotAppliedAgain"),
                 mutant(
                                 "replays-outvote",
                                 "Replays alone are no majority.",

@@ -282,8 +282,8 @@ final class RuntimeMutants {
                         "reply-given-to-the-wrong-command",
                         "Each command gets its own reply.",
                         "Answers",
-                        "addOwn(session.lastSequence() - part.size() + 1,",
-                        "addOwn(block.first(),"),
+                        "addOwn(entry.index(), session.lastSequence() - part.size() + 1,",
+                        "addOwn(entry.index(), block.first(),"),
                 mutant(
                         "reply-of-another-session-taken",
                         "A session gets only its own replies.",

@@ -7,6 +7,7 @@ import io.consenso.runtime.internal.request.OwnSession;
 import io.consenso.runtime.internal.request.Proposals;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.request.Reply;
+import io.consenso.runtime.internal.request.ReplyGate;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.spi.Entry;
@@ -24,15 +25,17 @@ final class Answers {
     private final Proposals proposals;
     private final OwnSession own;
     private final RemoteSessions remote;
+    private final ReplyGate gate;
     private final Runnable wake;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private long waitingBytes;
 
     /** @param wake called when the loop lane has something to send */
-    Answers(LocalRequests requests, Runnable wake) {
+    Answers(LocalRequests requests, ReplyGate gate, Runnable wake) {
         proposals = requests.proposals();
         own = requests.session();
         remote = requests.remote();
+        this.gate = gate;
         this.wake = wake;
     }
 
@@ -45,13 +48,23 @@ final class Answers {
         return new OfBlock(entry, block, session, mine, announce);
     }
 
-    private void addOwn(long firstSequence, List<Reply> replies, long bytes) {
-        waiting.add(() -> proposals.answer(firstSequence, replies));
+    private void addOwn(long index, long firstSequence, List<Reply> replies, long bytes) {
+        waiting.add(() -> gate.toProposals(index, firstSequence, replies));
         waitingBytes += bytes;
     }
 
-    /** Completes the futures. The status must show the entry, because their callbacks may read it. */
-    void deliver() {
+    /** Passes the rest of an entry's replies. The status must show the entry, because their callbacks may read it. */
+    void endEntry(long index) {
+        deliver();
+        gate.entryEnded(index);
+    }
+
+    /** Call it before a snapshot replaces the state. */
+    void stateEnds() {
+        gate.stateEnds();
+    }
+
+    private void deliver() {
         waitingBytes = 0;
         for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
             next.run();
@@ -98,9 +111,9 @@ final class Answers {
         }
 
         private void pass(boolean isGap) {
-            remote.applied(entry.index(), block, session, part, isGap);
+            remote.applied(entry.index(), block, session, part, isGap, gate);
             if (mine && !part.isEmpty()) {
-                addOwn(session.lastSequence() - part.size() + 1, part, partBytes);
+                addOwn(entry.index(), session.lastSequence() - part.size() + 1, part, partBytes);
             }
             part = new ArrayList<>();
             partBytes = 0;
@@ -121,6 +134,9 @@ final class Answers {
     /** Tells the owner of a block that its session does not exist. */
     void noteExpired(CommandBlock block) {
         remote.end(block.session());
+        if (block.session() == own.id()) {
+            gate.sessionEnds();
+        }
         if (own.expired(block.session())) {
             proposals.sessionExpired();
             wake.run();

@@ -18,6 +18,7 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
 import io.consenso.runtime.internal.request.RemoteSessions;
 import io.consenso.runtime.internal.request.Reply;
+import io.consenso.runtime.internal.request.ReplyGate;
 import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
@@ -90,13 +91,16 @@ final class Applier {
         this.context = context;
         this.replication = replication;
         this.sessions = sessions;
-        answers = new Answers(requests, wake);
         own = requests.session();
         remote = requests.remote();
         this.wake = wake;
         supported = context.version();
         machine = replication.state();
         outcomes = features.outcomes();
+        ReplyGate gate = context.options().replyAfterSeal()
+                ? new HeldReplies(context, requests, outcomes, lane, this::version)
+                : ReplyGate.open(requests);
+        answers = new Answers(requests, gate, wake);
         effects = features.effects();
         calls = new MachineCalls(context, replication, outcomes, effects);
         disk = machine.feature(DiskState.class).orElse(null);
@@ -115,6 +119,7 @@ final class Applier {
      */
     void restore(SnapshotHeader header, long index) {
         replication.requireSame(header.getStyle(), "the snapshot at " + index);
+        answers.stateEnds();
         raise(EntryCodec.fromProto(header.getVersion()), index);
         migrations.restore(header, version, index);
         changedAt = header.getChangedAt();
@@ -188,7 +193,7 @@ final class Applier {
         }
         outcomes.endEntry(entry.index(), timeMillis);
         announce.accept(entry);
-        answers.deliver();
+        answers.endEntry(entry.index());
     }
 
     /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */

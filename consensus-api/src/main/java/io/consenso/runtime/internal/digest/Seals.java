@@ -40,6 +40,12 @@ public final class Seals {
     /** The last mismatch that no seal has shown. Apply lane only. */
     private @Nullable Mismatch suspicion;
 
+    /** The last entry up to which a seal or a snapshot confirms the outcomes. */
+    private long confirmedTo;
+
+    /** Whether the base comes from a snapshot, and no seal has followed. Peers may still wait for one. */
+    private boolean isBaseRestored;
+
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
@@ -79,6 +85,7 @@ public final class Seals {
         EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
         if (unsealed.isEmpty()) {
             base = begun;
+            confirmUnlessMismatched(index);
         } else if (!hasOutcome) {
             add(begun);
         }
@@ -90,6 +97,24 @@ public final class Seals {
         unsealedBytes = 0;
         base = EntryOutcome.withoutCalls(index, 0, digest);
         trust.setMismatch(null);
+        confirmedTo = index;
+        isBaseRestored = true;
+    }
+
+    /**
+     * Returns the last entry whose outcomes, and all earlier ones, a committed seal or a restored snapshot confirms.
+     *
+     * @param endedIndex the last entry that is applied to its end
+     */
+    public synchronized long sealedTo(long endedIndex) {
+        return unsealed.isEmpty() && confirmedTo >= base.index() ? endedIndex : confirmedTo;
+    }
+
+    private void confirmUnlessMismatched(long index) {
+        isBaseRestored = false;
+        if (trust.mismatch() == null || trust.acceptsDifferences()) {
+            confirmedTo = Math.max(confirmedTo, index);
+        }
     }
 
     /** Begins a mismatch without a seal, which a crash may have prevented. A seal that follows decides. Apply lane. */
@@ -128,6 +153,7 @@ public final class Seals {
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);
             }
+            confirmUnlessMismatched(index);
         }
         if (unsealed.isEmpty() && base.heapBytes() > 0) {
             base = EntryOutcome.withoutCalls(base.index(), base.timeMillis(), base.digest());
@@ -223,15 +249,19 @@ public final class Seals {
     /**
      * Returns what a leader that has applied its whole log must still log, or nothing. That includes outcomes whose seal
      * was lost, and its digest if it has overruled the last seal. Loop lane.
+     *
+     * @param sealsSnapshot whether it also includes the digest of a restored snapshot, which may end before its seal
      */
-    public synchronized Bytes takeRest(long appliedIndex) {
+    public synchronized Bytes takeRest(long appliedIndex, boolean sealsSnapshot) {
         takenTo = 0;
         Bytes seal = take(appliedIndex);
         Mismatch overruled = trust.mismatch();
-        if (seal.isEmpty() && overruled != null && maySeal(appliedIndex)) {
+        boolean owesDigest = overruled != null || (sealsSnapshot && isBaseRestored);
+        if (seal.isEmpty() && owesDigest && maySeal(appliedIndex)) {
             writer.begin(context.version().application());
             // The entry of the mismatch may have had no outcome here.
-            writer.add(EntryOutcome.withoutCalls(Math.max(base.index(), overruled.index()), 0, base.digest()));
+            long index = overruled == null ? base.index() : Math.max(base.index(), overruled.index());
+            writer.add(EntryOutcome.withoutCalls(index, 0, base.digest()));
             seal = writer.end();
         }
         writer.release();

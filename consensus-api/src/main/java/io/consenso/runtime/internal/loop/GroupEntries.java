@@ -59,7 +59,7 @@ final class GroupEntries implements Duty {
         identity = new IdentityProposal(context);
         migration = new MigrationTurn(context, tail, apply, ordering);
         seals = apply.features().outcomes().seals();
-        idleSeal = new IdleSeal(tail, apply, ordering);
+        idleSeal = new IdleSeal(tail, apply, ordering, context.options().replyAfterSeal());
     }
 
     IdleSeal idleSeal() {

@@ -21,25 +21,30 @@ final class IdleSeal implements Duty {
     private final ApplyLane apply;
     private final Ordering ordering;
 
+    /** Whether replies wait for the seals. Each run then tries, and the apply lane starts one after each outcome. */
+    private final boolean isAwaited;
+
     /** The end of the log when the wait began; -1 if the next one must begin. */
     private long lastIndex = -1;
 
     private long dueAtNanos = NEVER;
 
-    IdleSeal(LogTail tail, ApplyLane apply, Ordering ordering) {
+    IdleSeal(LogTail tail, ApplyLane apply, Ordering ordering, boolean isAwaited) {
         this.tail = tail;
         this.apply = apply;
         this.ordering = ordering;
+        this.isAwaited = isAwaited;
     }
 
     /** Call it before a poll, if this replica may propose. One that is about to stop does not wait. */
     void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
-        if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos)) {
+        // An entry that is not in the log yet takes the outcomes along.
+        if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos || (isAwaited && ordering.isDrained()))) {
             // An entry would outdate the part of a migration that is being planned.
             boolean isDone = !ordering.isHeld()
                     && apply.appliedIndex() >= tail.lastIndex()
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
-                    && !ordering.proposeSeal(engine);
+                    && !ordering.proposeSeal(engine, isAwaited);
             dueAtNanos = isDone ? NEVER : nowNanos + WAIT_NANOS;
         }
     }

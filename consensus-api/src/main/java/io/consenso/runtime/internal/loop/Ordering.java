@@ -256,8 +256,8 @@ public final class Ordering {
     }
 
     /** Proposes the outcomes that no entry has sealed, and returns whether there are any. The whole log must be applied. */
-    boolean proposeSeal(Engine<?> engine) {
-        Bytes seal = seals.takeRest(apply.appliedIndex());
+    boolean proposeSeal(Engine<?> engine, boolean sealsSnapshot) {
+        Bytes seal = seals.takeRest(apply.appliedIndex(), sealsSnapshot);
         if (!seal.isEmpty()) {
             propose(engine, EntryCodec.encodeSeal(setup.style(), random.nextLong(), seal));
         }

@@ -129,6 +129,11 @@ public final class LocalRequests {
         loop.accept(reads.addLocal(read) ? Wake.NOW : Wake.NONE);
     }
 
+    /** Lets the loop lane run without a new request. The run may take the short path. */
+    public void wakeLoop() {
+        loop.accept(Wake.NOW);
+    }
+
     /** Runs the action and wakes the loop lane once for all requests that it submits. */
     public <E extends Exception> void batch(Action<E> action) throws E {
         LocalRequests outer = BATCH.get();

@@ -125,7 +125,7 @@ public final class RemoteSessions {
      *     store them
      * @param isGap whether the owner must send its commands again
      */
-    public void applied(long index, CommandBlock block, Sessions.Session session, List<Reply> fresh, boolean isGap) {
+    public void applied(long index, CommandBlock block, Sessions.Session session, List<Reply> fresh, boolean isGap, ReplyGate gate) {
         Owner owner = owners.isEmpty() ? null : owners.get(block.session());
         if (owner == null) {
             return;
@@ -149,14 +149,14 @@ public final class RemoteSessions {
         if (fresh.isEmpty() && !repeats) {
             results.setSentInAttempt(block.attempt());
         }
-        sendResults(owner.client, replies, results);
+        gate.toClient(owner.client, replies, results);
     }
 
     /**
      * Sends at least one frame, unless the queue of the client is full. Then the remaining replies are dropped, and the
      * client asks for them later.
      */
-    private void sendResults(PeerId client, List<Reply> replies, ClientResults.Builder results) {
+    void sendResults(PeerId client, List<Reply> replies, ClientResults.Builder results) {
         int from = 0;
         do {
             int to = from;

@@ -136,6 +136,7 @@ record ConsensoProperties(
      * @param preferredLeaders Ids of the members that should lead, the best one first.
      * @param version Newest version of commands and state that the state machines of the application understand.
      * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
+     * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
      */
     record Replica(
             @DefaultValue("4MB") DataSize commandBytesMax,
@@ -147,7 +148,8 @@ record ConsensoProperties(
             @DefaultValue("false") boolean compressSnapshots,
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> preferredLeaders,
             @DefaultValue("1") int version,
-            @Nullable Integer libraryVersion) {}
+            @Nullable Integer libraryVersion,
+            @DefaultValue("false") boolean replyAfterSeal) {}
 
     /**
      * Locks, leader latches, counters and maps.

@@ -49,6 +49,7 @@ record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectPr
                 .snapshotEvery(
                         replica.snapshotEntries(), replica.snapshotBytes().toBytes(), replica.snapshotInterval())
                 .version(replica.version())
+                .replyAfterSeal(replica.replyAfterSeal())
                 .compressSnapshots(replica.compressSnapshots());
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
         return StartFailure.checking("An option under consenso", options::build);

@@ -1,0 +1,373 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.ConsensusException;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.StateMachine;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
+import io.consenso.testkit.simulation.LinkOptions;
+import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.Seeds;
+import io.consenso.tests.runtime.fixture.ClusterTest;
+import io.consenso.tests.runtime.fixture.Warnings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With {@code replyAfterSeal}, no caller gets an outcome that a later build can silently replace. */
+class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
+    private static final int OTHER_STEP = 1_000_000;
+
+    private BiPredicate<PeerId, String> differs = (peer, command) -> false;
+    private BiConsumer<PeerId, String> onApply = (peer, command) -> {};
+
+    /** Gives each command the next number. */
+    final class Numbering implements StateMachine {
+        private final PeerId peer;
+        private final Map<Long, String> numbered = new HashMap<>();
+        private long last;
+
+        Numbering(PeerId peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            String text = command.payload().toUtf8();
+            onApply.accept(peer, text);
+            last += differs.test(peer, text) ? OTHER_STEP : 1;
+            numbered.put(last, text);
+            if (text.equals("reject")) {
+                throw new ConsensusException.Rejected("no");
+            }
+            return text.equals("large") ? Bytes.wrap(new byte[1 << 20]) : Bytes.ofLong(last);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.ofLong(last);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return Bytes.ofLong(last)::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            last = Bytes.readFrom(in).toLong();
+        }
+    }
+
+    ReplyAfterSealTest() {
+        options.replyAfterSeal(true).servesClients(true);
+    }
+
+    @Override
+    public Numbering machine(PeerId peer) {
+        return new Numbering(peer);
+    }
+
+    @Override
+    public void forget() {
+        differs = (peer, command) -> false;
+        onApply = (peer, command) -> {};
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void aBuildThatDiffersOnlyInTheLastAcknowledgedCommandAlwaysStops(int size, boolean isRemote) {
+        for (int seed = 1; seed <= Seeds.share(19); seed++) {
+            TreeMap<Long, String> acknowledged = crashUnderLoadAndChangeTheBuild(size, isRemote, seed);
+            assertThat(cluster.halted()).as("seed %d", seed).hasSize(size).allSatisfy((peer, cause) -> assertThat(cause)
+                    .hasMessageContaining("acknowledged with"));
+
+            differs = (peer, command) -> false;
+            restart(cluster.peers());
+            for (PeerId peer : cluster.peers()) {
+                last(peer);
+                assertThat(cluster.machine(peer).numbered).as("seed %d", seed).containsAllEntriesOf(acknowledged);
+            }
+        }
+    }
+
+    /** For a planted bug, whose scenario runs without JUnit. */
+    void aCrashKeepsTheReplyOfASoleMember() {
+        aBuildThatDiffersOnlyInTheLastAcknowledgedCommandAlwaysStops(1, false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void withoutTheOptionTheOtherOutcomeCanHoldButNeverSilently(int size, boolean isRemote) {
+        options.replyAfterSeal(false);
+        int replaced = 0;
+        try (Warnings warnings = new Warnings()) {
+            for (int seed = 1; seed <= Seeds.share(19); seed++) {
+                crashUnderLoadAndChangeTheBuild(size, isRemote, seed);
+                List<String> lines = BuildsTest.uncompared(warnings);
+                if (cluster.halted().size() < size) {
+                    assertThat(last(cluster.awaitLeader(SOON))).isGreaterThanOrEqualTo(OTHER_STEP);
+                    assertThat(lines).as("seed %d", seed).isNotEmpty();
+                    replaced++;
+                }
+            }
+        }
+        assertThat(replaced).isPositive();
+    }
+
+    /** Returns the acknowledged commands by their replies. The new build differs only in the last one. */
+    private TreeMap<Long, String> crashUnderLoadAndChangeTheBuild(int size, boolean isRemote, int seed) {
+        begin(size, seed);
+        RandomGenerator random = simulation.random("load");
+        Function<String, CompletableFuture<Bytes>> caller =
+                isRemote ? openClient() : command -> send(cluster.peers().get(random.nextInt(size)), command);
+        if (seed % 3 == 0) {
+            // Remote clients then repeat commands, and get their replies from the session.
+            simulation.network().options(LinkOptions.hostile().withLoss(0.1).withDuplication(0.2));
+        }
+        TreeMap<Long, String> acknowledged = new TreeMap<>();
+        int wanted = 1 + random.nextInt(20);
+        for (int i = 0; acknowledged.size() < wanted; i++) {
+            assertThat(i).as("commands without a reply").isLessThan(10_000);
+            String command = "c" + i;
+            var unused = caller.apply(command).thenAccept(reply -> acknowledged.put(reply.toLong(), command));
+            simulation.runUntil(() -> acknowledged.size() >= wanted, Duration.ofNanos(random.nextInt(3_000_000)));
+        }
+        simulation.run(Duration.ofNanos(seed % 2 == 0 ? random.nextInt(2_000_000) : 0));
+        cluster.peers().forEach(cluster::crash);
+        if (isRemote) {
+            node(BuildsTest.REMOTE).crash();
+        }
+        simulation.network().options(LinkOptions.reliable());
+
+        String last = acknowledged.lastEntry().getValue();
+        differs = (peer, command) -> command.equals(last);
+        restart(cluster.peers());
+        simulation.runUntil(() -> cluster.halted().size() == size, Duration.ofSeconds(8));
+        return acknowledged;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aCommandTakesOneMoreEntryAndDoesNotWaitForTheIdleSeal(int size) {
+        PeerId leader = begin(size, 1);
+        for (PeerId peer : cluster.peers()) {
+            propose(peer, "opens the session");
+            long before = cluster.status(leader).commitIndex();
+            long start = simulation.now();
+            propose(peer, "a");
+
+            assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(Duration.ofMillis(25));
+            run(1_000);
+            assertThat(cluster.status(leader).commitIndex() - before).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "reject"})
+    void aHeldOutcomeEndsAtTheDeadline(String command) {
+        CompletableFuture<Bytes> reply = sendAndIsolate(begin(3, 1), command);
+        run(9_000);
+        assertThat(reply).isNotDone();
+        run(1_100);
+
+        assertUnknown(reply, "deadline");
+    }
+
+    @Test
+    void aHeldReplyFailsOnClose() {
+        PeerId leader = begin(3, 1);
+        CompletableFuture<Bytes> reply = sendAndIsolate(leader, "a");
+        node(leader).run(cluster.replica(leader).orElseThrow()::close);
+        run(3_000);
+
+        assertUnknown(reply, "stopped");
+    }
+
+    @Test
+    void aReplicaThatDiffersHaltsWithoutGivingItsReply() {
+        options.haltOnDivergence(true);
+        PeerId odd = others(begin(3, 1)).get(0);
+        differs = (peer, command) -> peer.equals(odd);
+        CompletableFuture<Bytes> reply = send(odd, "a");
+        run(5_000);
+
+        assertThat(cluster.halted()).containsOnlyKeys(odd);
+        assertUnknown(reply, "halted");
+    }
+
+    @Test
+    void aReplicaThatAcceptsDifferencesGivesItsReply() {
+        options.haltOnDivergence(false);
+        PeerId odd = others(begin(3, 1)).get(0);
+        differs = (peer, command) -> peer.equals(odd);
+
+        assertThat(propose(odd, "a")).isEqualTo(OTHER_STEP);
+    }
+
+    @Test
+    void theSealOfTheNextLeaderReleasesTheReply() {
+        PeerId leader = begin(3, 1);
+        CompletableFuture<Bytes> reply = sendAndIsolate(leader, "a");
+        run(5_000);
+        simulation.network().heal();
+
+        assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
+        assertThat(last(leader)).isEqualTo(1);
+    }
+
+    @Test
+    void aFetchedSnapshotReplacesAHeldReply() {
+        options.trailingEntries(0);
+        PeerId leader = beginWithLateSeals();
+        PeerId odd = others(leader).get(0);
+        differs = (peer, command) -> peer.equals(odd);
+        CompletableFuture<Bytes> reply = sendAndIsolate(odd, "a");
+        propose(leader, "b");
+        others(odd).forEach(this::checkpoint);
+        run(100);
+        assertThat(reply).isNotDone();
+        simulation.network().heal();
+
+        assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaderSealsASnapshotThatEndsBeforeItsSeal() {
+        PeerId waiting = others(beginWithLateSeals()).get(0);
+        CompletableFuture<Bytes> reply = sendAndIsolate(waiting, "a");
+        others(waiting).forEach(this::checkpoint);
+        cluster.options(options.build());
+        restart(others(waiting));
+        cluster.awaitLeader(SOON);
+        assertThat(reply).isNotDone();
+        simulation.network().heal();
+
+        assertThat(cluster.await(reply, SOON).toLong()).isEqualTo(1);
+    }
+
+    @Test
+    void aCommandWhoseSessionExpiresBeforeItsSealIsNotAppliedAgain() {
+        options.sessionTtl(Duration.ofMillis(15));
+        PeerId leader = beginWithLateSeals();
+        PeerId follower = others(leader).get(0);
+        CompletableFuture<Bytes> first = send(follower, "a");
+        run(30);
+        assertThat(first).isNotDone();
+
+        assertThat(propose(follower, "b")).isEqualTo(2);
+        assertThat(cluster.await(first, SOON).toLong()).isEqualTo(1);
+    }
+
+    @Test
+    void theOldestRepliesAreDroppedIfTheyTakeTooMuchMemory() {
+        PeerId only = begin(1, 1);
+        List<CompletableFuture<Bytes>> replies = new ArrayList<>();
+        Collections.nCopies(20, "large").forEach(command -> replies.add(send(only, command)));
+        run(1_000);
+
+        replies.subList(0, 5).forEach(reply -> assertUnknown(reply, "no longer stored"));
+        assertThat(replies.subList(5, 20)).allSatisfy(reply -> assertThat(reply).isCompleted());
+        assertThat(propose(only, "a")).isEqualTo(21);
+    }
+
+    @Test
+    void belowVersionFourRepliesGoAtOnceWithOneWarning() {
+        options.libraryVersion(3);
+        try (Warnings warnings = new Warnings()) {
+            PeerId leader = begin(3, 1);
+            propose(leader, "a");
+
+            assertThat(propose(leader, "b")).isEqualTo(2);
+            assertThat(warnings.take()).singleElement().asString().contains("replyAfterSeal has no effect");
+        }
+    }
+
+    private PeerId begin(int size, long seed) {
+        PeerId leader = start(size, seed);
+        run(1_000);
+        return leader;
+    }
+
+    /** Starts three members. Only the followers have the option, so a seal comes 50 ms late. */
+    private PeerId beginWithLateSeals() {
+        options.replyAfterSeal(false);
+        PeerId leader = begin(3, 1);
+        cluster.options(options.replyAfterSeal(true).build());
+        for (PeerId follower : others(leader)) {
+            restart(List.of(follower));
+            last(follower);
+        }
+        assertThat(cluster.leader()).contains(leader);
+        return leader;
+    }
+
+    /** Sends a command, and cuts its replica off when that applies it. */
+    private CompletableFuture<Bytes> sendAndIsolate(PeerId caller, String command) {
+        onApply = (peer, applied) -> {
+            if (peer.equals(caller)) {
+                simulation.network().isolate(caller);
+            }
+        };
+        CompletableFuture<Bytes> reply = send(caller, command);
+        runUntil(() -> cluster.machine(caller).last > 0);
+        onApply = (peer, applied) -> {};
+        return reply;
+    }
+
+    private void restart(List<PeerId> peers) {
+        peers.stream().filter(peer -> node(peer).isUp()).forEach(cluster::crash);
+        peers.forEach(cluster::restart);
+        runUntil(() -> peers.stream().allMatch(peer -> cluster.replica(peer).isPresent()));
+    }
+
+    private Function<String, CompletableFuture<Bytes>> openClient() {
+        SimulatedNode process = node(BuildsTest.REMOTE);
+        process.start();
+        run(1);
+        Client client = cluster.await(
+                process.call(() -> CompletableFuture.completedFuture(
+                        Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()))),
+                SOON);
+        return command -> process.call(() -> client.propose(Bytes.ofUtf8(command)));
+    }
+
+    private long propose(PeerId peer, String command) {
+        return cluster.await(send(peer, command), SOON).toLong();
+    }
+
+    private long last(PeerId peer) {
+        return cluster.await(cluster.query(peer, Bytes.EMPTY, ReadMode.LINEARIZABLE), SOON)
+                .toLong();
+    }
+
+    private static void assertUnknown(CompletableFuture<Bytes> reply, String reason) {
+        assertThat(reply).isDone();
+        assertThatThrownBy(reply::join)
+                .hasCauseInstanceOf(ConsensusException.OutcomeUnknown.class)
+                .hasMessageContaining(reason);
+    }
+}
