@@ -225,6 +225,13 @@ final class FeatureMutants {
                                 "")
                         .foundBy("SealTest#aSoleMemberStopsInMultiPaxos"),
                 mutant(
+                                "snapshot-before-late-seal",
+                                "A replayed outcome gets into no snapshot before its seal has arrived.",
+                                "Outcomes",
+                                "!isRequested && seals.hasUnsealedReplay()",
+                                "false")
+                        .foundBy("SealTest#aMemberThatReceivesTheSealAfterItsStartTakesNoSnapshotBeforeIt"),
+                mutant(
                                 "reply-before-seal",
                                 "With replyAfterSeal, a reply waits for the seal of its entry.",
                                 "Seals",

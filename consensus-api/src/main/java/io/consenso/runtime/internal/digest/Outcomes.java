@@ -132,6 +132,9 @@ public final class Outcomes {
      * a dispute, all others wait, because this may be the build that must go back.
      */
     public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
+        if (!isRequested && seals.hasUnsealedReplay()) {
+            return false;
+        }
         boolean isReplaying = hasSeals
                 && index < replay.lastIndex()
                 && (index < commitIndex || (!isRequested && seals.hasUnsealed()));

@@ -110,6 +110,12 @@ public final class Seals {
         return unsealed.isEmpty() && confirmedTo >= base.index() ? endedIndex : confirmedTo;
     }
 
+    /** Returns whether an outcome from before the start has no seal yet. The leader may still send one. */
+    synchronized boolean hasUnsealedReplay() {
+        EntryOutcome first = unsealed.peek();
+        return first != null && replay.covers(first.index(), first.timeMillis());
+    }
+
     private void confirmUnlessMismatched(long index) {
         isBaseRestored = false;
         if (trust.mismatch() == null || trust.acceptsDifferences()) {

@@ -158,6 +158,22 @@ class SealTest extends BuildsTest {
     }
 
     @Test
+    void aMemberThatReceivesTheSealAfterItsStartTakesNoSnapshotBeforeIt() {
+        PeerId leader = begin(3);
+        PeerId late = others(leader).get(0);
+        add(leader, 100);
+        // The member starts again within the 50 ms before the seal.
+        run(2);
+        options.snapshotEvery(1, 1, Duration.ofMillis(1));
+        restart(List.of(late), Build.ADDS_36, 1);
+        run(10_000);
+
+        assertThat(cluster.halted()).containsOnlyKeys(late);
+        restart(List.of(late), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
     void twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog() {
         PeerId right = begin(3);
         add(right, 100);
