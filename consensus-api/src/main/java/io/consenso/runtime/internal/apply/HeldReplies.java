@@ -81,7 +81,8 @@ final class HeldReplies implements ReplyGate {
             passing.run();
             return;
         }
-        long size = OVERHEAD_BYTES + replies.stream().mapToLong(Reply::heapBytes).sum();
+        long size =
+                OVERHEAD_BYTES + replies.stream().mapToLong(Reply::heapBytes).sum();
         if (bytes + size > BYTES_MAX) {
             release();
         }

@@ -125,7 +125,13 @@ public final class RemoteSessions {
      *     store them
      * @param isGap whether the owner must send its commands again
      */
-    public void applied(long index, CommandBlock block, Sessions.Session session, List<Reply> fresh, boolean isGap, ReplyGate gate) {
+    public void applied(
+            long index,
+            CommandBlock block,
+            Sessions.Session session,
+            List<Reply> fresh,
+            boolean isGap,
+            ReplyGate gate) {
         Owner owner = owners.isEmpty() ? null : owners.get(block.session());
         if (owner == null) {
             return;

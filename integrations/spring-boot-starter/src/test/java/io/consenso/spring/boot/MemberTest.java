@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -323,6 +324,25 @@ class MemberTest {
             assertThat(groups.get("tally").status().version().application()).isEqualTo(2);
             assertThat(groups.get("coordination").status().version().application())
                     .isEqualTo(1);
+        }
+    }
+
+    static class SeenOptions implements ReplicaCustomizer {
+        private final Map<String, ReplicaOptions> byGroup = new ConcurrentHashMap<>();
+
+        @Override
+        public void customize(String group, Replica.Builder replica, ReplicaOptions.Builder options) {
+            byGroup.put(group, options.build());
+        }
+    }
+
+    @Test
+    void aPropertyLetsRepliesWaitForTheirSeal() {
+        try (var context =
+                apps.start(Tally.class, SeenOptions.class, alone(), "consenso.replica.reply-after-seal=true")) {
+            assertThat(context.getBean(SeenOptions.class).byGroup.values())
+                    .isNotEmpty()
+                    .allMatch(ReplicaOptions::replyAfterSeal);
         }
     }
 

@@ -23,9 +23,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -47,8 +45,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     /** Gives each command the next number. */
     final class Numbering implements StateMachine {
         private final PeerId peer;
-        private final Map<Long, String> numbered = new HashMap<>();
-        private long last;
+        private final TreeMap<Long, String> numbered = new TreeMap<>();
 
         Numbering(PeerId peer) {
             this.peer = peer;
@@ -58,27 +55,38 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         public Bytes apply(Command command) {
             String text = command.payload().toUtf8();
             onApply.accept(peer, text);
-            last += differs.test(peer, text) ? OTHER_STEP : 1;
-            numbered.put(last, text);
+            numbered.put(last() + (differs.test(peer, text) ? OTHER_STEP : 1), text);
             if (text.equals("reject")) {
                 throw new ConsensusException.Rejected("no");
             }
-            return text.equals("large") ? Bytes.wrap(new byte[1 << 20]) : Bytes.ofLong(last);
+            return text.equals("large") ? Bytes.wrap(new byte[1 << 20]) : Bytes.ofLong(last());
+        }
+
+        long last() {
+            return numbered.isEmpty() ? 0 : numbered.lastKey();
         }
 
         @Override
         public Bytes query(Bytes query) {
-            return Bytes.ofLong(last);
+            return Bytes.ofLong(last());
         }
 
         @Override
         public Snapshot snapshot() {
-            return Bytes.ofLong(last)::writeTo;
+            StringBuilder lines = new StringBuilder();
+            numbered.forEach((number, text) ->
+                    lines.append(number).append(' ').append(text).append('\n'));
+            return Bytes.ofUtf8(lines.toString())::writeTo;
         }
 
         @Override
         public void restore(InputStream in) throws IOException {
-            last = Bytes.readFrom(in).toLong();
+            numbered.clear();
+            Bytes.readFrom(in)
+                    .toUtf8()
+                    .lines()
+                    .map(line -> line.split(" ", 2))
+                    .forEach(parts -> numbered.put(Long.parseLong(parts[0]), parts[1]));
         }
     }
 
@@ -102,8 +110,10 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void aBuildThatDiffersOnlyInTheLastAcknowledgedCommandAlwaysStops(int size, boolean isRemote) {
         for (int seed = 1; seed <= Seeds.share(19); seed++) {
             TreeMap<Long, String> acknowledged = crashUnderLoadAndChangeTheBuild(size, isRemote, seed);
-            assertThat(cluster.halted()).as("seed %d", seed).hasSize(size).allSatisfy((peer, cause) -> assertThat(cause)
-                    .hasMessageContaining("acknowledged with"));
+            assertThat(cluster.halted())
+                    .as("seed %d", seed)
+                    .hasSize(size)
+                    .allSatisfy((peer, cause) -> assertThat(cause).hasMessageContaining("acknowledged with"));
 
             differs = (peer, command) -> false;
             restart(cluster.peers());
@@ -165,6 +175,10 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
         String last = acknowledged.lastEntry().getValue();
         differs = (peer, command) -> command.equals(last);
+        // A snapshot with the other outcome would end the way back.
+        cluster.options(options.build().toBuilder()
+                .snapshotEvery(1, 1, Duration.ofMillis(1))
+                .build());
         restart(cluster.peers());
         simulation.runUntil(() -> cluster.halted().size() == size, Duration.ofSeconds(8));
         return acknowledged;
@@ -333,7 +347,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             }
         };
         CompletableFuture<Bytes> reply = send(caller, command);
-        runUntil(() -> cluster.machine(caller).last > 0);
+        runUntil(() -> cluster.machine(caller).last() > 0);
         onApply = (peer, applied) -> {};
         return reply;
     }
