@@ -286,6 +286,23 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @Test
     void aCommandWhoseSessionExpiresBeforeItsSealIsNotAppliedAgain() {
         options.sessionTtl(Duration.ofMillis(15));
+        PeerId leader = begin(3, 1);
+        PeerId follower = others(leader).get(0);
+        onApply = (peer, command) -> {
+            if (peer.equals(leader)) {
+                node(leader).takes(Duration.ofMillis(200));
+            }
+        };
+        CompletableFuture<Bytes> first = send(follower, "a");
+        run(30);
+
+        assertThat(propose(follower, "b")).as("the number of b").isEqualTo(2);
+        assertUnknown(first, "applied");
+    }
+
+    @Test
+    void aSealInTheEntryThatEndsTheSessionStillReleasesTheReply() {
+        options.sessionTtl(Duration.ofMillis(15));
         PeerId leader = beginWithLateSeals();
         PeerId follower = others(leader).get(0);
         CompletableFuture<Bytes> first = send(follower, "a");
