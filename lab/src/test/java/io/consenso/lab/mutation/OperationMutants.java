@@ -103,16 +103,16 @@ final class OperationMutants {
                 new Mutant(
                                 "replies-held-until-the-end-of-the-entry",
                                 "A replica holds a limited amount of replies.",
-                                "io/consenso/runtime/Applier.java",
+                                "io/consenso/runtime/Answers.java",
                                 "if (partBytes >= Reply.HELD_BYTES_MAX) {",
                                 "if (partBytes < 0) {")
                         .foundBy("ReplicaReplyTest#largeRepliesToARemoteClientLeaveDuringTheirEntry"),
                 new Mutant(
                                 "reply-before-the-status",
                                 "The status shows the entry of a command before its future completes.",
-                                "io/consenso/runtime/Applier.java",
-                                "if (answers.isFull()) { announce.accept(entry);",
-                                "if (answers.isFull()) {")
+                                "io/consenso/runtime/Answers.java",
+                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) { announce.accept(entry);",
+                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) {")
                         .foundBy("ReplicaReplyTest#largeRepliesAreDeliveredDuringTheirEntryAndImplyTheirState"),
                 new Mutant(
                         "remote-query-answered-locally",
