@@ -6,7 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -22,6 +25,8 @@ import java.util.zip.CRC32C;
 public final class Bytes {
     /** The empty sequence. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] array;
     private final int offset;
@@ -63,7 +68,9 @@ public final class Bytes {
 
     /** Returns the value as eight bytes in big-endian order. {@link #toLong()} decodes them. */
     public static Bytes ofLong(long value) {
-        return wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+        byte[] array = new byte[Long.BYTES];
+        LONGS.set(array, 0, value);
+        return wrap(array);
     }
 
     /** Reads the stream to its end. Does not close it. */
@@ -118,7 +125,7 @@ public final class Bytes {
         if (length != Long.BYTES) {
             throw new IllegalStateException("a long has 8 bytes, but the length is " + length);
         }
-        return ByteBuffer.wrap(array, offset, length).getLong();
+        return (long) LONGS.get(array, offset);
     }
 
     /** Returns the bytes decoded as UTF-8. */

@@ -202,8 +202,8 @@ final class RuntimeMutants {
                         "sessions-left-out-of-the-snapshot",
                         "A snapshot contains the sessions (6.3).",
                         "Sessions",
-                        "for (Session session : byId.values()) { header",
-                        "for (Session session : List.<Session>of()) { header"),
+                        "for (Session session : byId.values()) { List",
+                        "for (Session session : List.<Session>of()) { List"),
                 mutant(
                         "last-sequence-left-out-of-the-snapshot",
                         "A snapshot contains the last applied sequence number of each session (6.3).",
@@ -220,7 +220,7 @@ final class RuntimeMutants {
                         "replies-left-out-of-the-snapshot",
                         "A snapshot contains the replies that may still be needed (6.3).",
                         "Sessions",
-                        ".addAllReplies(toByteStrings(session.replies))",
+                        ".addAllReplies(toByteStrings(replies))",
                         "",
                         "ReplicaProposalTest#r33_aCommandWhoseSessionComesBySnapshotIsAnsweredAndAppliedOnce"),
                 mutant(

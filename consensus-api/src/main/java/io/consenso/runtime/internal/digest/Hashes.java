@@ -19,6 +19,9 @@ final class Hashes {
     static long add(long hash, Bytes bytes) {
         if (bytes.length() > SHORT_BYTES_MAX) {
             return add(add(hash, Integer.toUnsignedLong(bytes.crc32c())), bytes.length());
+        } else if (bytes.length() == Long.BYTES) {
+            // The result of the loop below, for the most frequent reply.
+            return add(add(hash, bytes.toLong()), Long.BYTES);
         }
         long sum = hash;
         long word = 0;

@@ -37,12 +37,11 @@ public record Reply(Bytes bytes, boolean isRejection) {
 
     /** Returns the approximate memory of this reply and its objects. */
     public long heapBytes() {
-        return (long) bytes.length() + OVERHEAD_BYTES;
+        return heapBytes(bytes.length());
     }
 
-    /** Returns an equal reply with its own array. A slice would keep a whole entry or value in memory. */
-    Reply copy() {
-        return new Reply(bytes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(bytes.toArray()), isRejection);
+    static long heapBytes(int length) {
+        return (long) length + OVERHEAD_BYTES;
     }
 
     void complete(CompletableFuture<Bytes> future) {

@@ -8,9 +8,6 @@ import io.consenso.Bytes;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.runtime.proto.SessionState;
 import io.consenso.runtime.proto.SnapshotHeader;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -23,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +87,7 @@ public final class Sessions {
         private final long ttlMillis;
         private long lastTimeMillis;
         private long lastSequence;
-        private ArrayDeque<Reply> replies = new ArrayDeque<>(1);
+        private StoredReplies replies = new StoredReplies();
         private long replyBytes;
         private boolean isHolder;
 
@@ -129,7 +127,7 @@ public final class Sessions {
 
         /** Returns the stored replies to the last commands, in order. */
         public List<Reply> replies() {
-            return List.copyOf(replies);
+            return replies.toList();
         }
 
         int replyCount() {
@@ -142,19 +140,6 @@ public final class Sessions {
             }
             lastSequence = sequence;
             store(reply);
-        }
-
-        /** Returns the positions of the rejections among the replies, counted from 0. */
-        private List<Integer> rejections() {
-            List<Integer> rejections = new ArrayList<>();
-            int place = 0;
-            for (Reply reply : replies) {
-                if (reply.isRejection()) {
-                    rejections.add(place);
-                }
-                place++;
-            }
-            return rejections;
         }
 
         public void forgetBelow(long floor) {
@@ -174,7 +159,7 @@ public final class Sessions {
                 }
                 displaced(bytes, limit).forgetFirst();
             }
-            replies.add(reply.copy());
+            replies.add(reply);
             replyBytes += bytes;
             if (!isHolder) {
                 isHolder = holders.add(this);
@@ -199,11 +184,11 @@ public final class Sessions {
         /** An empty queue keeps the array of its largest size, so it is replaced. */
         private void leaveHolders() {
             isHolder = false;
-            replies = new ArrayDeque<>(1);
+            replies = new StoredReplies();
         }
 
         private void forgetFirst() {
-            long bytes = replies.remove().heapBytes();
+            long bytes = replies.removeFirst();
             replyBytes -= bytes;
             memory.remove(bytes);
         }
@@ -349,6 +334,7 @@ public final class Sessions {
         SnapshotHeader.Builder header =
                 SnapshotHeader.newBuilder().setTimeMillis(timeMillis).setNextSession(next);
         for (Session session : byId.values()) {
+            List<Reply> replies = session.replies();
             header.addSessions(SessionState.newBuilder()
                     .setId(session.id)
                     .setNonceHigh(session.nonce.high())
@@ -356,8 +342,8 @@ public final class Sessions {
                     .setTtlMillis(session.ttlMillis)
                     .setLastTimeMillis(session.lastTimeMillis)
                     .setLastSequence(session.lastSequence)
-                    .addAllReplies(toByteStrings(session.replies))
-                    .addAllRejections(session.rejections()));
+                    .addAllReplies(toByteStrings(replies))
+                    .addAllRejections(rejections(replies)));
         }
         return header.build();
     }
@@ -384,7 +370,15 @@ public final class Sessions {
         }
     }
 
-    private static Iterable<ByteString> toByteStrings(Collection<Reply> replies) {
+    /** Returns the positions of the rejections among the replies, counted from 0. */
+    private static List<Integer> rejections(List<Reply> replies) {
+        return IntStream.range(0, replies.size())
+                .filter(place -> replies.get(place).isRejection())
+                .boxed()
+                .toList();
+    }
+
+    private static Iterable<ByteString> toByteStrings(List<Reply> replies) {
         return () -> replies.stream()
                 .map(reply -> UnsafeByteOperations.unsafeWrap(reply.bytes().asByteBuffer()))
                 .iterator();
