@@ -4,6 +4,7 @@ package io.consenso.lab.benchmark;
 
 import io.consenso.examples.LocalProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,11 +14,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Measures systems in turn, round by round, and writes a report after each: {@code report.md}, plots, and all values in
  * {@code results.csv}. {@link Plan} describes the arguments. Each system is started anew in each round, so none runs
- * while another one is measured.
+ * while another one is measured. With the option {@code turns}, the others are idle instead.
  */
 public final class Benchmark {
     private final Plan plan;
@@ -48,8 +50,8 @@ public final class Benchmark {
     private boolean run() throws Exception {
         List<String> order = new ArrayList<>(systems.keySet());
         for (int round = 1; round <= plan.number("rounds"); round++) {
-            for (String system : order) {
-                measure(round, system);
+            for (String system : plan.number("turns") > 1 ? order.subList(0, 1) : order) {
+                measure((round - 1) * plan.number("turns") + 1, plan.startedWith(system));
                 new Report(out, plan.toString(), results, systems).write(failures);
             }
             // The speed of the machine changes with time, and may depend on the system that ran before.
@@ -59,21 +61,45 @@ public final class Benchmark {
         return failures.isEmpty();
     }
 
-    private void measure(int round, String system) throws IOException, InterruptedException {
+    private void measure(int round, List<String> together) throws IOException, InterruptedException {
+        Files.deleteIfExists(out.resolve("run").resolve(round + ".turns"));
+        List<LocalProcess> runs = new ArrayList<>();
+        for (String system : together) {
+            Path directory = out.resolve("run").resolve(round + "-" + system);
+            runs.add(new LocalProcess(system, command(round, system, directory), directory.resolve("output.txt")));
+            runs.get(runs.size() - 1).start();
+        }
+        for (LocalProcess run : runs) {
+            // The others would wait for its turn.
+            var unused = run.process().onExit().thenAccept(ended -> {
+                if (ended.exitValue() != 0) {
+                    runs.forEach(LocalProcess::terminate);
+                }
+            });
+        }
+        for (LocalProcess run : runs) {
+            collect(round, run);
+        }
+    }
+
+    private void collect(int round, LocalProcess run) throws IOException, InterruptedException {
+        String system = run.id();
         System.out.printf("round %d, %s: ", round, system);
-        Path directory = out.resolve("run").resolve(round + "-" + system);
-        LocalProcess run = new LocalProcess(system, command(round, system, directory), directory.resolve("output.txt"));
-        run.start();
         int status = run.process().waitFor();
         List<String> lines = run.logLines();
-        List<Row> rows = Row.among(lines, round, system);
+        List<Row> rows = IntStream.range(round, round + plan.number("turns"))
+                .boxed()
+                .flatMap(turn -> Row.among(lines, turn, system).stream())
+                .toList();
         rows.forEach(results::add);
         lines.stream()
                 .filter(line -> line.startsWith(SystemRun.SETTINGS))
                 .forEach(line -> systems.put(system, line.substring(SystemRun.SETTINGS.length())));
         if (status == 0) {
             System.out.println(rows.stream()
-                    .filter(row -> row.inFlight() > 0 && row.metric().equals(Report.RATE))
+                    .filter(row -> row.round() == round
+                            && row.inFlight() > 0
+                            && row.metric().equals(Report.RATE))
                     .map(row -> String.format(Locale.ROOT, "%s %,.0f/s at %d", row.test(), row.value(), row.inFlight()))
                     .collect(Collectors.joining(", ")));
             Row.curvesAmong(lines).forEach(curve -> System.out.println("  " + curve));

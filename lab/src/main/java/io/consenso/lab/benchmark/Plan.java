@@ -28,6 +28,8 @@ final class Plan {
                                 .filter(name -> !Systems.isOnDisk(name))
                                 .toList()));
         options.put("rounds", brief ? "1" : "5");
+        // Above 1, the systems of a round stay started, and repeat their measurements this often, one after the other.
+        options.put("turns", "1");
         // Descending, because a compiler that is still at work disturbs the smallest load most.
         options.put("inflight", brief ? "1024,64,1" : "1024,256,64,16,1");
         options.put("bytes", brief ? "128" : "128,1024");
@@ -53,6 +55,14 @@ final class Plan {
         if (!TESTS.containsAll(texts("tests")) || (includes("open") && !includes("write"))) {
             throw new IllegalArgumentException("tests are " + String.join(",", TESTS) + ", and open needs write");
         }
+        if (number("turns") < 1 || (number("turns") > 1 && number("failovers") > 0)) {
+            throw new IllegalArgumentException("turns is at least 1, and more need failovers=0");
+        }
+    }
+
+    /** Returns the systems that are started together with this one, in the order of their turns. */
+    List<String> startedWith(String system) {
+        return number("turns") > 1 ? texts("systems") : List.of(system);
     }
 
     boolean includes(String test) {

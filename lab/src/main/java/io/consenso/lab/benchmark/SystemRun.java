@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Properties;
 
 /**
@@ -36,18 +37,25 @@ public final class SystemRun {
 
     private static final double OPEN_LOOP_SHARE = 0.7;
 
-    private final int round;
+    private final int firstRound;
     private final String name;
     private final Path directory;
     private final Plan plan;
     private final BenchSystem system;
+    private final Turns turns;
+
+    /** Each turn counts as a round. */
+    private int round;
 
     private SystemRun(String[] args) throws ReflectiveOperationException {
-        round = Integer.parseInt(args[0]);
+        firstRound = Integer.parseInt(args[0]);
+        round = firstRound;
         name = args[1];
         directory = Path.of(args[2]);
         plan = new Plan(Arrays.asList(args).subList(3, args.length));
         system = Systems.create(name);
+        List<String> all = plan.startedWith(name);
+        turns = new Turns(directory.resolveSibling(firstRound + ".turns"), all.indexOf(name), all.size());
     }
 
     /** Ends with an exception if the system fails. */
@@ -74,24 +82,35 @@ public final class SystemRun {
 
     private void measureLoads() throws Exception {
         try (BenchCluster cluster = new BenchCluster(system, name, directory.resolve("loads"))) {
-            cluster.start();
+            turns.take(cluster::start);
             int first = plan.numbers("bytes").get(0);
             if (plan.includes("write")) {
-                measureWrites(cluster, first);
+                inTurns(() -> warmUp(cluster, first, false), () -> measureWrites(cluster, first));
             }
             if (plan.includes("read")) {
-                warmUp(cluster, first, true);
-                for (int inFlight : plan.numbers("inflight")) {
-                    measure(cluster, "read", inFlight, first, Load.closedLoop(inFlight, first, true));
-                }
+                inTurns(() -> warmUp(cluster, first, true), () -> measureReads(cluster, first));
             }
-            cluster.stopOrKill();
+            turns.take(cluster::stopOrKill);
         }
         DirectoryTree.delete(directory.resolve("loads"));
     }
 
+    private void inTurns(Turns.Work warmUp, Turns.Work measurement) throws Exception {
+        round = firstRound;
+        turns.take(warmUp);
+        for (int turn = 0; turn < plan.number("turns"); turn++) {
+            round = firstRound + turn;
+            turns.take(measurement);
+        }
+    }
+
+    private void measureReads(BenchCluster cluster, int bytes) throws Exception {
+        for (int inFlight : plan.numbers("inflight")) {
+            measure(cluster, "read", inFlight, bytes, Load.closedLoop(inFlight, bytes, true));
+        }
+    }
+
     private void measureWrites(BenchCluster cluster, int first) throws Exception {
-        warmUp(cluster, first, false);
         double best = 0;
         for (int bytes : plan.numbers("bytes")) {
             for (int inFlight : plan.numbers("inflight")) {
