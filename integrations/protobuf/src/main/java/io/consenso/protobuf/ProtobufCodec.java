@@ -67,7 +67,21 @@ public final class ProtobufCodec {
             message.writeTo(out);
             out.checkNoSpaceLeft();
             WireCheck.normalize(bytes, empty.getDescriptorForType());
+            // The writer replaces an unpaired surrogate with a question mark.
+            if (hasQuestionMark(bytes)
+                    && !empty.getParserForType().parseFrom(bytes).equals(message)) {
+                throw new CodecException("a string in " + type.getName() + " has an unpaired surrogate");
+            }
             return bytes;
+        }
+
+        private static boolean hasQuestionMark(byte[] bytes) {
+            for (byte next : bytes) {
+                if (next == '?') {
+                    return true;
+                }
+            }
+            return false;
         }
 
         @Override

@@ -5,10 +5,15 @@ package io.consenso.tests.codecs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.BoolValue;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
 import com.google.protobuf.DescriptorProtos.UninterpretedOption.NamePart;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
+import com.google.protobuf.UInt32Value;
 import com.google.protobuf.UnknownFieldSet;
 import io.consenso.Bytes;
 import io.consenso.Codec;
@@ -114,6 +119,40 @@ class ProtobufCodecTest extends CodecContract {
     void refusesASecondValueOfAFieldOrAOneof() {
         assertRefused(job().codec(), hex("0a0161" + "0a0162"));
         assertRefused(STORES, hex("3200" + "3a00"));
+    }
+
+    @Test
+    void refusesASecondValueOfAKey() {
+        assertRefused(STORES, hex("0a050a01611001" + "0a050a01611002"));
+        assertRefused(STORES, hex("0a020a00" + "0a021002"));
+        assertRefused(STORES, hex("1200" + "12020800"));
+        assertRefused(STORES, hex("12020801" + "1203088100"));
+    }
+
+    @Test
+    void refusesANumberThatAParserWouldCut() {
+        Bytes large = Bytes.wrap(Int64Value.of((1L << 32) + 1).toByteArray());
+
+        assertRefused(ProtobufCodec.of(Int32Value.class), large);
+        assertRefused(ProtobufCodec.of(UInt32Value.class), large);
+        assertRefused(ProtobufCodec.of(BoolValue.class), hex("0802"));
+        assertRefused(job().codec(), hex("108180808010"));
+        for (Sample<?> extreme : List.of(
+                sample(Int32Value.class, Int32Value.of(Integer.MIN_VALUE)),
+                sample(UInt32Value.class, UInt32Value.of(-1)),
+                sample(BoolValue.class, BoolValue.of(true)))) {
+            assertInterchangeable(extreme, extreme);
+        }
+    }
+
+    @Test
+    void replacesNoCharacter() {
+        Sample<?> half = sample(Job.class, Job.newBuilder().setName("a\ud83d").build());
+        Sample<?> question = sample(Job.class, Job.newBuilder().setName("a?").build());
+
+        assertThatThrownBy(half::bytes).isInstanceOf(CodecException.class);
+        assertInterchangeable(question, question);
+        assertRefused(ProtobufCodec.of(EnumValueDescriptorProto.class), hex("0a01ff"));
     }
 
     @Test
