@@ -11,8 +11,12 @@ public final class SealedTypes {
 
     /** Returns whether a value of this declared type is stored with the name of its class. */
     public static boolean isHierarchy(Class<?> type) {
-        // Enums with bodies are sealed, and so is ZoneId in newer JDKs.
-        return type.isSealed() && !type.isEnum() && !TextForm.covers(type);
+        // Enums with bodies are sealed. So are ZoneId and EnumSet, but only in newer JDKs.
+        return type.isSealed() && !type.isEnum() && !isOfJdk(type);
+    }
+
+    static boolean isOfJdk(Class<?> type) {
+        return type.getName().startsWith("java.");
     }
 
     /** Returns all subtypes, also indirect ones, except those that are abstract and sealed themselves. */
