@@ -65,6 +65,7 @@ final class CanonicalJson {
                 expect(',');
             }
             String name = string();
+            requireReadable(name);
             expect(':');
             if (members.put(name, value(depth)) != null) {
                 throw new CodecException("two fields or keys have the same stored name");
@@ -78,6 +79,15 @@ final class CanonicalJson {
             quote(out, name).append(':').append(value);
         });
         return out.append('}').toString();
+    }
+
+    /** Jackson reads an unpaired surrogate only in a value. */
+    private static void requireReadable(String name) {
+        for (int i = 0; i < name.length(); i = name.offsetByCodePoints(i, 1)) {
+            if (isSurrogate(name.codePointAt(i))) {
+                throw new CodecException("a key of a map has an unpaired surrogate");
+            }
+        }
     }
 
     private String array(int depth, boolean isSet) {
@@ -129,8 +139,7 @@ final class CanonicalJson {
         for (int i = 0; i < string.length(); ) {
             int point = string.codePointAt(i);
             i += Character.charCount(point);
-            boolean isUnpaired = point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
-            if (point >= ' ' && point != '"' && point != '\\' && !isUnpaired) {
+            if (point >= ' ' && point != '"' && point != '\\' && !isSurrogate(point)) {
                 out.appendCodePoint(point);
             } else if (ESCAPED.indexOf(point) >= 0) {
                 out.append('\\').append(ESCAPES.charAt(ESCAPED.indexOf(point)));
@@ -139,6 +148,10 @@ final class CanonicalJson {
             }
         }
         return out.append('"');
+    }
+
+    private static boolean isSurrogate(int point) {
+        return point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE;
     }
 
     private char peek() {

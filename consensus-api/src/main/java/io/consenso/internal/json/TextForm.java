@@ -69,6 +69,23 @@ public record TextForm<T>(Class<T> type, Function<T, String> format, Function<St
             plain(ZoneOffset.class, ZoneOffset::of),
             plain(ZoneId.class, ZoneId::of));
 
+    /** These types are strings only as keys. */
+    public static final List<TextForm<?>> INTEGER_KEYS = List.of(
+            plain(Byte.class, Byte::valueOf),
+            plain(Short.class, Short::valueOf),
+            plain(Integer.class, Integer::valueOf),
+            plain(Long.class, Long::valueOf));
+
+    /** Reads the key of a map. Only one spelling is valid, because "01" would overwrite the entry of "1". */
+    public T parseKey(String text) {
+        T key = parse.apply(text);
+        // New rules of a zone can change the spelling of a stored time.
+        if (type != ZonedDateTime.class && !format.apply(key).equals(text)) {
+            throw new CodecException("a key is not in the standard form of " + type.getSimpleName());
+        }
+        return key;
+    }
+
     static boolean covers(Class<?> type) {
         return ALL.stream().anyMatch(form -> form.type() == type);
     }

@@ -9,12 +9,21 @@ import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** Refuses a type whose values would not come back whole, or whose bytes could differ between JVMs. */
@@ -24,6 +33,12 @@ public final class TypeCheck<J> {
             Set.of(String.class, Boolean.class, Character.class, Byte.class, Short.class, Integer.class, Long.class);
 
     private static final Set<Class<?>> VAGUE = Set.of(Object.class, Collection.class, Iterable.class);
+
+    private static final Set<Class<?>> OPTIONALS =
+            Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class, AtomicReference.class);
+
+    private static final List<Class<?>> OWN_ORDER =
+            List.of(LinkedHashSet.class, LinkedHashMap.class, PriorityQueue.class, PriorityBlockingQueue.class);
 
     private final TypeModel<J> model;
     private final Set<J> seen = new HashSet<>();
@@ -61,6 +76,7 @@ public final class TypeCheck<J> {
             if (hierarchy.isEmpty()) {
                 exact(type, path);
             } else {
+                complete(type, hierarchy, path);
                 hierarchy(hierarchy, path);
             }
         } catch (Refusal e) {
@@ -79,6 +95,8 @@ public final class TypeCheck<J> {
                         .map(other -> model.raw(other.type()))
                         .anyMatch(other -> !isAbstract(other) && raw.isAssignableFrom(other));
                 require(hasSubtype, path, raw.getName() + " has no known subtypes; make it sealed");
+                require(raw.isSealed(), path, raw.getName() + " may have unknown subtypes; make it sealed");
+                AnnotationCheck.check(raw);
                 continue;
             }
             Class<?> other = named.put(member.name(), raw);
@@ -88,7 +106,23 @@ public final class TypeCheck<J> {
                         other.getName() + " and " + raw.getName() + " have the stored name '" + member.name()
                                 + "'; give one of them another @JsonTypeName");
             }
+            // The versions of Jackson write such a subtype differently, and one of them hides that it is a set.
+            require(
+                    raw.isEnum() || model.writer(member.type()) != TypeModel.Writer.CONTENT,
+                    path,
+                    "the subtype " + raw.getName()
+                            + " must be stored with fields, not as a @JsonValue or a collection");
             exact(member.type(), path + "/" + raw.getSimpleName());
+        }
+    }
+
+    /** Jackson would write a subtype that is missing in an explicit list, but could not read it. */
+    private void complete(J type, List<Subtype<J>> members, String path) {
+        List<Class<?>> known = members.stream()
+                .<Class<?>>map(member -> model.raw(member.type()))
+                .toList();
+        for (Class<?> subtype : SealedTypes.subtypes(model.raw(type))) {
+            require(known.contains(subtype), path, subtype.getName() + " is missing in @JsonSubTypes");
         }
     }
 
@@ -113,7 +147,8 @@ public final class TypeCheck<J> {
         Class<?> raw = model.raw(type);
         J content = model.content(type);
         Class<?> element = model.raw(content);
-        require(raw != Optional.class || element != Optional.class, path, "two levels of Optional look the same");
+        container(raw, path);
+        require(!OPTIONALS.contains(raw) || !OPTIONALS.contains(element), path, "two levels of Optional look the same");
         require(!SortedSet.class.isAssignableFrom(raw) || isOrdered(element), path, "the elements are not Comparable");
         Optional<J> key = model.key(type);
         if (key.isPresent()) {
@@ -126,11 +161,27 @@ public final class TypeCheck<J> {
         declared(content, path);
     }
 
+    private static void container(Class<?> type, String path) {
+        String name = type.getName();
+        AnnotationCheck.check(type);
+        // By name, because JDK 17 lacks SequencedCollection, SequencedSet and SequencedMap.
+        require(
+                !name.startsWith("java.util.Sequenced")
+                        && OWN_ORDER.stream().noneMatch(ordered -> ordered.isAssignableFrom(type)),
+                path,
+                name + " would lose its order; use a List, or a Set or Map if the order does not matter");
+        require(type != IdentityHashMap.class, path, name + " does not compare its keys with equals");
+        if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
+            require(countFields(type) == 0, path, "a field of " + name + " would not be written");
+        }
+    }
+
     /** A field that is left out gets null or zero from a constructor. With a setter, it would keep its initial value. */
     private void fields(J type, String path) throws IOException {
         Class<?> raw = model.raw(type);
         boolean isClosed = Modifier.isFinal(raw.getModifiers()) || raw.isSealed();
         require(isClosed, path, raw.getName() + " may have unknown subtypes; make it a record, final or sealed");
+        AnnotationCheck.check(raw);
         List<Field<J>> written = model.writtenFields(type);
         require(written.size() >= countFields(raw), path, "a field of " + raw.getName() + " would not be written");
         Set<String> read = model.readFields(type);
@@ -142,6 +193,9 @@ public final class TypeCheck<J> {
     }
 
     private static long countFields(Class<?> type) {
+        if (SealedTypes.isOfJdk(type)) {
+            return 0;
+        }
         long own = Stream.of(type.getDeclaredFields())
                 .filter(field ->
                         !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers()))

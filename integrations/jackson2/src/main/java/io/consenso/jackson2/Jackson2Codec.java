@@ -28,15 +28,17 @@ import java.util.function.Consumer;
  *
  * <ul>
  *   <li>A field is left out if it is null, an empty {@code Optional}, or a primitive with zero or false. So a new field
- *       changes no bytes until it has a value.
+ *       changes no bytes until it has a value. With {@code @JsonInclude(NON_EMPTY)}, a collection, a map, an array or a
+ *       string is also left out if it is empty, and is never decoded as null.
+ *   <li>Sets and maps are stored sorted, so they lose the order of insertion. A comparator fails with {@link CodecException}.
  *   <li>A value of a sealed type is stored with the simple name of its class.
  *   <li>To rename a class, keep its stored name with {@code @JsonTypeName}. For a field or an enum constant, use
  *       {@code @JsonProperty}.
  *   <li>An unknown class, field or constant fails with {@link CodecException}, like all other bad input.
  * </ul>
  *
- * <p>The methods throw {@link IllegalArgumentException} for a type that could not be decoded again. They inspect the whole
- * type, so create each codec once. Codecs are thread-safe.
+ * <p>The methods throw {@link IllegalArgumentException} for a type or an annotation with which a value would not come
+ * back whole. They inspect the whole type, so create each codec once. Codecs are thread-safe.
  */
 public final class Jackson2Codec {
     private Jackson2Codec() {}

@@ -24,6 +24,7 @@ final class TextForms {
             addValue(module, form);
             addKey(module, form);
         }
+        TextForm.INTEGER_KEYS.forEach(form -> addKey(module, form));
         return module;
     }
 
@@ -55,7 +56,7 @@ final class TextForms {
         module.addKeyDeserializer(form.type(), new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                return form.parse().apply(key);
+                return form.parseKey(key);
             }
         });
     }

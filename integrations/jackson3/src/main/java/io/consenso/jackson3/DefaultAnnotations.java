@@ -3,8 +3,10 @@
 package io.consenso.jackson3;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.consenso.internal.json.SealedTypes;
 import java.util.List;
 import java.util.Set;
@@ -61,16 +63,29 @@ final class DefaultAnnotations extends JacksonAnnotationIntrospector {
     @Override
     public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
         JsonInclude.Value declared = super.findPropertyInclusion(config, annotated);
-        if (annotated instanceof AnnotatedMember field
-                && declared.getValueInclusion() == JsonInclude.Include.USE_DEFAULTS
-                && !field.getDeclaringClass().isAnnotationPresent(JsonInclude.class)
-                && !Boolean.TRUE.equals(hasRequiredMarker(config, field))) {
-            return declared.withValueInclusion(
-                    field.getRawType().isPrimitive()
-                            ? JsonInclude.Include.NON_DEFAULT
-                            : JsonInclude.Include.NON_ABSENT);
+        if (!(annotated instanceof AnnotatedMember field)) {
+            return declared;
         }
-        return declared;
+        JsonInclude ofClass = field.getDeclaringClass().getAnnotation(JsonInclude.class);
+        JsonInclude.Include wanted = declared.getValueInclusion() == JsonInclude.Include.USE_DEFAULTS && ofClass != null
+                ? ofClass.value()
+                : declared.getValueInclusion();
+        if (Boolean.TRUE.equals(hasRequiredMarker(config, field))) {
+            return declared.withValueInclusion(JsonInclude.Include.ALWAYS);
+        } else if (wanted == JsonInclude.Include.ALWAYS || wanted == JsonInclude.Include.NON_EMPTY) {
+            return declared;
+        }
+        // Also for NON_NULL, with which a new primitive or Optional would change the old bytes.
+        return declared.withValueInclusion(
+                field.getRawType().isPrimitive() ? JsonInclude.Include.NON_DEFAULT : JsonInclude.Include.NON_ABSENT);
+    }
+
+    /** A field that is left out if it is empty must come back empty, not null. */
+    @Override
+    public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated annotated) {
+        return super.findPropertyInclusion(config, annotated).getValueInclusion() == JsonInclude.Include.NON_EMPTY
+                ? JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)
+                : super.findSetterInfo(config, annotated);
     }
 
     private static boolean isHierarchy(Annotated annotated) {

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CodecException;
@@ -25,15 +26,21 @@ import io.consenso.tests.codecs.Everything.Shape;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -221,7 +228,7 @@ abstract class JsonContract extends CodecContract {
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
     @JsonSubTypes(@JsonSubTypes.Type(value = Listed.class, name = "listed"))
-    interface Annotated {}
+    sealed interface Annotated {}
 
     @JsonIgnoreProperties("removed")
     record Listed(@JsonProperty(required = true) int count) implements Annotated {}
@@ -235,6 +242,113 @@ abstract class JsonContract extends CodecContract {
         assertText(sample(Verbose.class, new Verbose(0, null)), "{'count':0,'note':null}");
         assertThat(codec(Annotated.class).decode(json("{'kind':'listed','count':1,'removed':2}")))
                 .isEqualTo(new Listed(1));
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Terse(
+            String name,
+            int count,
+            Optional<String> owner,
+            @JsonInclude(JsonInclude.Include.NON_NULL) boolean isUrgent) {}
+
+    @Test
+    void newFieldsChangeNoByteIfAnAnnotationLeavesOutOnlyNull() {
+        assertText(sample(Terse.class, new Terse("a", 0, Optional.empty(), false)), "{'name':'a'}");
+    }
+
+    record Labels(
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> list,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Set<Shape> set,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) EnumSet<Color> colors,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> map,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String text) {}
+
+    @Test
+    void aFieldThatIsLeftOutIfEmptyComesBackEmpty() {
+        Labels empty = new Labels(List.of(), Set.of(), EnumSet.noneOf(Color.class), Map.of(), "");
+
+        assertText(sample(Labels.class, empty), "{}");
+    }
+
+    record Ranking(SortedSet<String> names, SortedMap<String, Long> scores, Queue<String> waiting) {}
+
+    @Test
+    void refusesAnOrderThatWouldNotComeBack() {
+        Codec<Ranking> codec = codec(Ranking.class);
+        for (Ranking ranking : List.of(
+                new Ranking(new TreeSet<>(String.CASE_INSENSITIVE_ORDER), null, null),
+                new Ranking(null, new TreeMap<>(Map.of("a", 1L, "b", 2L)).descendingMap(), null),
+                new Ranking(null, null, new PriorityQueue<>(List.of("a"))))) {
+            assertThatThrownBy(() -> codec.encode(ranking))
+                    .isInstanceOf(CodecException.class)
+                    .hasMessageContaining("would lose its order");
+        }
+        assertText(
+                new Sample<>(codec, new Ranking(new TreeSet<String>(Comparator.naturalOrder()), new TreeMap<>(), null)),
+                "{'names':[],'scores':{}}");
+    }
+
+    @Test
+    void writesNoKeyThatItCannotRead() {
+        Codec<Bag> codec = codec(Bag.class);
+        for (String half : List.of("a\ud83d", "\ude00a")) {
+            assertThatThrownBy(() -> codec.encode(new Bag(null, null, Map.of(half, 1))))
+                    .isInstanceOf(CodecException.class);
+        }
+        assertText(
+                new Sample<>(codec, new Bag(null, null, Map.of("\ud83d\ude00", 1))), "{'counts':{'\ud83d\ude00':1}}");
+    }
+
+    record Share(@JsonValue double value) {}
+
+    @Test
+    void writesNoWrapperThatItCannotRead() {
+        for (Sample<?> sample : List.of(
+                sample(Share.class, new Share(Double.NaN)),
+                sample(Share.class, new Share(Double.NEGATIVE_INFINITY)),
+                sample(Everything.Id.class, new Everything.Id(null)))) {
+            assertThatThrownBy(sample::bytes).isInstanceOf(CodecException.class);
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Needed(@JsonProperty(required = true) String owner) {}
+
+    @Test
+    void aRequiredFieldIsAlwaysWritten() {
+        assertText(sample(Needed.class, new Needed(null)), "{'owner':null}");
+    }
+
+    record Keys(Map<Long, String> numbers, Map<Byte, String> bytes, Map<UUID, String> ids) {}
+
+    @Test
+    void noKeyOverwritesAnother() {
+        Codec<Keys> codec = codec(Keys.class);
+
+        assertRefused(codec, json("{'numbers':{'1':'a','01':'b'}}"));
+        assertRefused(codec, json("{'bytes':{'-1':'a','255':'b'}}"));
+        assertRefused(codec, json("{'ids':{'ffffffff-1-1-1-1':'a','fffffffff-1-1-1-1':'b'}}"));
+        assertText(
+                new Sample<>(codec, new Keys(Map.of(-1L, "a"), Map.of((byte) -1, "b"), null)),
+                "{'bytes':{'-1':'b'},'numbers':{'-1':'a'}}");
+    }
+
+    record Checked(int count) {
+        Checked {
+            if (count < 0) {
+                throw new AssertionError("negative");
+            } else if (count > 0) {
+                throw new OutOfMemoryError("only on this replica");
+            }
+        }
+    }
+
+    @Test
+    void aFailedAssertionIsARefusalButALackOfMemoryIsNot() {
+        Codec<Checked> codec = codec(Checked.class);
+
+        assertRefused(codec, json("{'count':-1}"));
+        assertThatThrownBy(() -> codec.decode(json("{'count':1}"))).isInstanceOf(OutOfMemoryError.class);
     }
 
     static final class Blob {

@@ -2,17 +2,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.tests.codecs;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedSet;
 
 /** Types that a codec for JSON refuses, each with a part of the message. */
@@ -39,6 +59,29 @@ interface Unstorable {
             Map.entry(AnyClass.class, "java.lang.Class has no fixed format"),
             Map.entry(ByClass.class, "uses CLASS"),
             Map.entry(OneWay.class, "cannot be decoded"),
+            Map.entry(TwiceInt.class, "two levels of Optional"),
+            Map.entry(InsertedKeys.class, "would lose its order"),
+            Map.entry(InsertedNames.class, "would lose its order"),
+            Map.entry(Heap.class, "would lose its order"),
+            Map.entry(Identities.class, "does not compare its keys"),
+            Map.entry(OwnedList.class, "would not be written"),
+            Map.entry(Incomplete.class, "Forgotten is missing in @JsonSubTypes"),
+            Map.entry(Extensible.class, "unknown subtypes"),
+            Map.entry(Wrappers.class, "@JsonValue"),
+            Map.entry(Lenient.class, "ignoreUnknown"),
+            Map.entry(Inheriting.class, "ignoreUnknown"),
+            Map.entry(Bundled.class, "ignoreUnknown"),
+            Map.entry(Guessing.class, "defaultImpl"),
+            Map.entry(Partial.class, "@JsonIgnoreProperties"),
+            Map.entry(OwnDefault.class, "NON_DEFAULT"),
+            Map.entry(BoxedDefault.class, "NON_DEFAULT"),
+            Map.entry(NeverEmpty.class, "NON_EMPTY"),
+            Map.entry(EmptyWrapper.class, "NON_EMPTY"),
+            Map.entry(Sparse.class, "content"),
+            Map.entry(Skipping.class, "@JsonSetter"),
+            Map.entry(Flat.class, "@JsonUnwrapped"),
+            Map.entry(Identified.class, "@JsonIdentityInfo"),
+            Map.entry(Formatted.class, "@JsonFormat"),
             Map.entry(Growing.class, "nested too deeply"));
 
     sealed interface Twins {}
@@ -125,6 +168,90 @@ interface Unstorable {
             return sum;
         }
     }
+
+    record TwiceInt(Optional<OptionalInt> value) {}
+
+    @SuppressWarnings("NonApiType") // the declared class is the mistake
+    record InsertedKeys(LinkedHashMap<String, String> values) {}
+
+    @SuppressWarnings("NonApiType")
+    record InsertedNames(LinkedHashSet<String> values) {}
+
+    record Heap(PriorityQueue<String> values) {}
+
+    record Identities(IdentityHashMap<String, String> values) {}
+
+    final class OwnedList extends ArrayList<String> {
+        private static final long serialVersionUID = 1L;
+
+        public int owner;
+    }
+
+    @JsonSubTypes(@JsonSubTypes.Type(Remembered.class))
+    sealed interface Incomplete {}
+
+    record Remembered() implements Incomplete {}
+
+    record Forgotten() implements Incomplete {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(Extension.class))
+    interface Extensible {}
+
+    record Extension() implements Extensible {}
+
+    sealed interface Wrappers {}
+
+    record Tags(@JsonValue Set<String> values) implements Wrappers {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Lenient(int count) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    interface Tolerant {}
+
+    record Inheriting(int count) implements Tolerant {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @JacksonAnnotationsInside
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    @interface Bundle {}
+
+    @Bundle
+    record Bundled(int count) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Fallback.class)
+    sealed interface Guessing {}
+
+    record Fallback() implements Guessing {}
+
+    record Partial(@JsonIgnoreProperties("value") Name name) {}
+
+    @JsonInclude(Include.NON_DEFAULT)
+    record OwnDefault(int retries) {
+        OwnDefault() {
+            this(3);
+        }
+    }
+
+    record BoxedDefault(@JsonInclude(Include.NON_DEFAULT) Integer limit) {}
+
+    @JsonInclude(Include.NON_EMPTY)
+    record NeverEmpty(String note) {}
+
+    record EmptyWrapper(@JsonInclude(Include.NON_EMPTY) Everything.Id id) {}
+
+    record Sparse(@JsonInclude(content = Include.NON_NULL) Map<String, String> values) {}
+
+    record Skipping(@JsonSetter(contentNulls = Nulls.SKIP) List<String> values) {}
+
+    record Flat(@JsonUnwrapped Name name) {}
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.UUIDGenerator.class)
+    record Identified(int count) {}
+
+    record Formatted(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) double share) {}
 
     record Growing<T>(Growing<List<T>> next) {}
 }
