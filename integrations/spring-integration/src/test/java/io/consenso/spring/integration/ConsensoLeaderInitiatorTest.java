@@ -136,6 +136,9 @@ class ConsensoLeaderInitiatorTest extends OnRealGroup {
         second.awaitCalls(2);
 
         second.initiator.getContext().yield();
+        second.awaitCalls(4);
+        // Both pause for a second before they campaign again, so either could win.
+        second.initiator.stop();
         first.awaitCalls(6);
         yielded.yield();
         assertThat(yielded.isLeader()).isFalse();
