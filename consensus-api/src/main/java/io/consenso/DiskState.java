@@ -29,6 +29,14 @@ public interface DiskState {
     void open(Path live) throws IOException;
 
     /**
+     * May begin in the background what {@link #capture} would wait for, such as a flush. If it returns true, the replica
+     * applies commands for another quarter of a second before it captures, unless it is closing.
+     */
+    default boolean prepareCapture() throws IOException {
+        return false;
+    }
+
+    /**
      * Creates the directory {@code target} with the current state. Link files that {@linkplain #isImmutable never change},
      * and copy the others. Names must be printable ASCII without a backslash. The replica syncs the files. Commands wait until this method returns.
      */

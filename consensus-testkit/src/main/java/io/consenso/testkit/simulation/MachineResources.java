@@ -218,6 +218,11 @@ final class MachineResources {
         }
 
         @Override
+        public boolean prepareCapture() throws IOException {
+            return files.prepareCapture();
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             requireOpen();
             files.entryApplied();

@@ -25,7 +25,7 @@ final class PartPlanner {
     private final long bytesMax;
 
     // Of the last part.
-    private int rows = 32;
+    private int rows = ROWS_MIN / 2;
     private int bytes;
     private long nanos;
 

@@ -23,9 +23,11 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -37,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class StateCapture {
     private static final Logger LOG = LoggerFactory.getLogger(StateCapture.class);
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final long PREPARATION_NANOS = Duration.ofMillis(250).toNanos();
 
     private final ReplicaContext context;
     private final Host host;
@@ -56,6 +59,7 @@ public final class StateCapture {
     private Optional<Membership> members = Optional.empty();
 
     private long timerAtNanos = Long.MAX_VALUE;
+    private OptionalLong preparedAtNanos = OptionalLong.empty();
 
     // The number of changes of the state in the snapshot that began last, and in the newest stored one.
     private long capturedChanges;
@@ -183,7 +187,7 @@ public final class StateCapture {
         boolean isServed = events.isSnapshotServed();
         boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
         boolean isOverdue = trigger.isOverdue();
-        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, now)) {
+        if ((!mustWait || isOverdue) && isPrepared(now) && trigger.begin(asked, isServed, now)) {
             if (isServed && isOverdue) {
                 LOG.warn(
                         "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
@@ -192,6 +196,18 @@ public final class StateCapture {
             }
             capture(position.get());
         }
+    }
+
+    /** Gives a state in files the time to prepare, because commands wait while it is captured. */
+    private boolean isPrepared(long now) {
+        if (preparedAtNanos.isEmpty()
+                && !trigger.isInProgress()
+                && live.isPresent()
+                && live.get().prepareCapture(applier.version())) {
+            preparedAtNanos = OptionalLong.of(now + PREPARATION_NANOS);
+            lane.after(PREPARATION_NANOS, this::captureIfDue);
+        }
+        return now >= preparedAtNanos.orElse(now);
     }
 
     /**
@@ -223,6 +239,7 @@ public final class StateCapture {
     private void capture(LogPosition applied) {
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
+        preparedAtNanos = OptionalLong.empty();
         capturedChanges = changes();
         SnapshotHeader header;
         ReplicatedState.Snapshot state;

@@ -139,6 +139,11 @@ abstract class SurroundedState<S extends ReplicatedState> {
         }
 
         @Override
+        public boolean prepareCapture() throws IOException {
+            return surroundings.call(files::prepareCapture);
+        }
+
+        @Override
         public void capture(Path target) throws IOException {
             requireIntact();
             surroundings.run(() -> files.capture(target));

@@ -183,6 +183,16 @@ public final class LiveDirectory {
         }
     }
 
+    /** Returns whether the state has begun work that makes a later {@link #capture} quicker. */
+    public boolean prepareCapture(Version group) {
+        try {
+            return group.application() >= state.directoriesFrom() && state.prepareCapture();
+        } catch (Exception | IOError e) {
+            LOG.warn("{}: the state's prepareCapture() threw", name, e);
+            return false;
+        }
+    }
+
     private ReplicatedState.Snapshot stream(ReplicatedState.Snapshot snapshot) {
         streams.opened();
         return new ReplicatedState.Snapshot() {

@@ -24,15 +24,22 @@ final class IndexedBatch {
     static final int WRITE_OVERHEAD_BYTES = 128;
 
     private static final byte[] DELETION = new byte[0];
+    private static final int SMALL_BUFFER_DIVISOR = 16;
 
     private final StateDatabase database;
     private final Map<String, BufferedRows> saved = new HashMap<>();
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
     private long savedBytes;
     private long unsavedBytes;
+    private boolean expectsMigration;
 
     IndexedBatch(StateDatabase database) {
         this.database = database;
+    }
+
+    /** Keeps the buffer small, because commands wait while the first part of a migration writes it. */
+    void setExpectsMigration(boolean expects) {
+        expectsMigration = expects;
     }
 
     static boolean isDeletion(byte[] value) {
@@ -99,7 +106,7 @@ final class IndexedBatch {
     void save() {
         unsaved.forEach((family, rows) -> rows.forEach((key, value) -> save(family, key, value)));
         rollBack();
-        if (savedBytes >= database.bufferBytes()) {
+        if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
             write();
         }
     }

@@ -299,12 +299,19 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final void open(Path live) throws IOException {
         close();
+        Map<Integer, List<MigrationStep>> all = steps();
         StateDatabase opened = StateDatabase.open(live, declared, this);
         var writes = new IndexedBatch(opened);
         try {
             migration = RunningMigration.load(opened, writes);
             byte[] stored = opened.get(null, StateDatabase.OWN_FAMILY, VERSION);
             version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
+            if (migration == null) {
+                all.keySet().stream()
+                        .filter(to -> to > version)
+                        .min(Integer::compare)
+                        .ifPresent(to -> Rehearsal.run(opened, writes, to, all.getOrDefault(to, List.of())));
+            }
         } catch (IOError e) {
             opened.close();
             throw new IOException(e.getMessage(), e);
@@ -312,6 +319,12 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         database = opened;
         batch = writes;
         lastIndex = 0;
+    }
+
+    @Override
+    public final boolean prepareCapture() {
+        batch().write();
+        return database().beginFlush();
     }
 
     @Override
@@ -424,7 +437,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
         @Override
         public void applyPart(int to, Bytes changes) {
-            migration = RunningMigration.apply(migration, database(), batch(), changes, effects());
+            migration = RunningMigration.apply(migration, database(), batch(), changes, effects()::digestRow);
         }
     }
 }

@@ -36,7 +36,9 @@ final class RowStream {
     static void write(SnapshotView view, OutputStream target) throws IOException {
         List<String> tables = view.familyNames();
         var out = new DataOutputStream(target);
-        out.writeLong(tables.contains(ColumnFamilies.WORK) ? MAGIC_OF_MIGRATION : MAGIC);
+        boolean isMigrating =
+                view.rows(ColumnFamilies.WORK, KeyRange.ALL).findFirst().isPresent();
+        out.writeLong(isMigrating ? MAGIC_OF_MIGRATION : MAGIC);
         for (String table : tables) {
             Iterator<Map.Entry<byte[], byte[]>> rows =
                     view.rows(table, KeyRange.ALL).iterator();

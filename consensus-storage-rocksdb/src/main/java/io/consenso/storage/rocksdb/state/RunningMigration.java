@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.Effects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +66,19 @@ final class RunningMigration {
 
     /** Applies a part, and returns the migration that runs afterwards. */
     static @Nullable RunningMigration apply(
-            @Nullable RunningMigration before, StateDatabase database, IndexedBatch batch, Bytes part, Effects digest) {
+            @Nullable RunningMigration before,
+            StateDatabase database,
+            IndexedBatch batch,
+            Bytes part,
+            ShadowRows.Digest digest) {
         RunningMigration running = before;
         for (ByteBuffer in = part.asByteBuffer(); in.hasRemaining(); ) {
             int kind = Fields.readInt(in);
             if (kind == BEGIN) {
+                // Without an earlier attempt, any shadows are the empty ones of a rehearsal.
+                if (running != null) {
+                    discard(database, batch);
+                }
                 running = begin(database, batch, MigrationLayout.read(in), Fields.readNumber(in));
             } else if (running == null) {
                 throw new IllegalArgumentException("the part belongs to no migration of this state");
@@ -93,14 +100,13 @@ final class RunningMigration {
 
     private static RunningMigration begin(
             StateDatabase database, IndexedBatch batch, MigrationLayout layout, long rows) {
-        discard(database, batch);
         batch.put(ColumnFamilies.WORK, LAYOUT, layout.writeTo(new Fields()).toArray());
         var cursor = new MigrationCursor();
         cursor.unread = rows;
         return new RunningMigration(database, batch, layout, cursor);
     }
 
-    private void applyRecord(int kind, ByteBuffer in, Effects digest) {
+    private void applyRecord(int kind, ByteBuffer in, ShadowRows.Digest digest) {
         switch (kind) {
             case READ_ROW -> {
                 byte[] key = Fields.readBytes(in);
@@ -135,6 +141,7 @@ final class RunningMigration {
 
     private void finish() {
         batch.save();
+        batch.setExpectsMigration(false);
         batch.discard(ColumnFamilies.WORK);
         batch.write();
         database.replaceTables(

@@ -3,7 +3,6 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
-import io.consenso.Effects;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +27,11 @@ final class ShadowRows {
     private final boolean keepsKeys;
     private final String shadow;
 
+    /** Receives each written row, for the comparison of replicas. */
+    interface Digest {
+        void add(String table, Bytes key, @Nullable Bytes value);
+    }
+
     ShadowRows(IndexedBatch batch, int number, MigrationLayout.Pass pass) {
         this.batch = batch;
         this.number = number;
@@ -41,7 +45,7 @@ final class ShadowRows {
     }
 
     /** Adds the rows of a source key that is higher than all earlier ones. */
-    void add(byte[] source, List<Row> rows, Effects digest) {
+    void add(byte[] source, List<Row> rows, Digest digest) {
         for (Row row : rows) {
             write(row.key, row.value, digest);
             if (!keepsKeys) {
@@ -54,7 +58,7 @@ final class ShadowRows {
     }
 
     /** Replaces the rows of a source key. */
-    void replace(byte[] source, List<Row> rows, Effects digest) {
+    void replace(byte[] source, List<Row> rows, Digest digest) {
         if (keepsKeys) {
             write(source, rows.isEmpty() ? null : rows.get(0).value, digest);
             return;
@@ -99,9 +103,9 @@ final class ShadowRows {
         batch.put(ColumnFamilies.WORK, keysOf(source), rows.isEmpty() ? null : keys.toArray());
     }
 
-    private void write(byte[] key, byte @Nullable [] value, Effects digest) {
+    private void write(byte[] key, byte @Nullable [] value, Digest digest) {
         batch.put(shadow, key, value);
-        digest.digestRow(shadow, Bytes.wrap(key), value == null ? null : Bytes.wrap(value));
+        digest.add(shadow, Bytes.wrap(key), value == null ? null : Bytes.wrap(value));
     }
 
     private byte[] keysOf(byte[] source) {

@@ -47,6 +47,7 @@ final class StateDatabase {
     private static final int PORTION_BYTES = 256 << 10;
     private static final int CACHED_ROWS_MAX = 128;
     private static final long BYTES_BETWEEN_CHECKS = 256 << 10;
+    private static final long QUICK_FLUSH_BYTES = 4 << 20;
 
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
     private final Path directory;
@@ -60,6 +61,7 @@ final class StateDatabase {
     private volatile @Nullable IOException failure;
     private boolean isClosed;
     private long uncheckedBytes;
+    private long uncapturedBytes;
 
     private interface Call<T extends @Nullable Object> {
         T run() throws RocksDBException, IOException;
@@ -224,6 +226,7 @@ final class StateDatabase {
                 try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
                     db.write(writes, batch);
                 }
+                uncapturedBytes += bytes;
                 uncheckedBytes += bytes;
                 if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
                     checkBackground();
@@ -266,12 +269,26 @@ final class StateDatabase {
         }
     }
 
+    /** Flushes in the background, if much was written since the last capture. Returns whether it does. */
+    boolean beginFlush() {
+        return uncapturedBytes >= QUICK_FLUSH_BYTES
+                && call(() -> {
+                    flush(false);
+                    return true;
+                });
+    }
+
+    private void flush(boolean waits) throws RocksDBException {
+        try (var flush = new FlushOptions()) {
+            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), families.handles());
+        }
+        uncapturedBytes = 0;
+    }
+
     void capture(Path target) {
         call(() -> {
             checkBackground();
-            try (var flush = new FlushOptions()) {
-                db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), families.handles());
-            }
+            flush(true);
             LiveFiles.capture(db, directory, target);
             return true;
         });

@@ -206,6 +206,63 @@ class MigrationStepTest {
     }
 
     @Test
+    void aStartCreatesTheFamiliesOfAComingMigrationAndChangesNoRow() throws IOException {
+        ScriptedMachine before = open(List.of());
+        ScriptedMachine follower = open(List.of());
+        for (ScriptedMachine machine : List.of(before, follower)) {
+            machine.run(tables -> IntStream.range(0, 50).forEach(i -> tables.put(A, "k" + i, "v" + i)));
+        }
+        ScriptedMachine returned = copy(copy(before, false, STEPS), false, List.of());
+        assertThat(returned.canonical()).isEqualTo(follower.canonical());
+        ScriptedMachine leader = copy(returned, false, STEPS);
+        assertThat(leader.canonical()).isEqualTo(follower.canonical());
+        for (ScriptedMachine machine : List.of(leader, follower)) {
+            machine.run(tables -> tables.delete(A, "k0"));
+        }
+
+        List<Bytes> parts = new ArrayList<>();
+        onNewFamily = () -> {
+            throw new AssertionError("commands would wait for a new column family");
+        };
+        for (long left = 1; left > 0; ) {
+            MigratingState.Part part = leader.migrating().planPart(2, 7);
+            leader.migrating().applyPart(2, part.changes());
+            parts.add(part.changes());
+            left = part.rowsLeft();
+        }
+        onNewFamily = () -> {};
+        parts.forEach(part -> follower.migrating().applyPart(2, part));
+
+        assertThat(rows(leader, LENGTHS)).hasSize(49);
+        assertThat(leader.canonical()).isEqualTo(follower.canonical());
+    }
+
+    @Test
+    void aStepThatThrowsDoesNotPreventAStart() throws IOException {
+        ScriptedMachine before = open(List.of());
+        before.run(tables -> tables.put(A, "k", "v"));
+        MigrationStep broken = MigrationStep.convert(2, A, LENGTHS, (key, value) -> {
+            throw new NoClassDefFoundError();
+        });
+
+        assertThat(copy(before, false, List.of(broken)).rows()).isEqualTo("k=v");
+    }
+
+    @Test
+    void onlyACaptureOfManyWritesIsPrepared() throws IOException {
+        ScriptedMachine machine = open(List.of());
+        machine.run(tables -> tables.put(A, "k", "v"));
+        assertThat(machine.prepareCapture()).isFalse();
+        machine.run(tables -> tables.put(B, Bytes.ofLong(1), Bytes.wrap(new byte[5 << 20])));
+        assertThat(machine.prepareCapture()).isTrue();
+        machine.run(tables -> tables.put(A, "l", "w"));
+        assertThat(machine.prepareCapture()).isFalse();
+        byte[] state = machine.canonical();
+
+        assertThat(copy(machine, false, List.of()).canonical()).isEqualTo(state);
+    }
+
+    @Test
     void aTableCanBeReplacedAgainAndAgain() throws IOException {
         List<MigrationStep> steps = Stream.of(2, 3, 4)
                 .map(version -> MigrationStep.fill(version, A, A, (key, value) -> Map.of(key + version, value)))
@@ -452,10 +509,8 @@ class MigrationStepTest {
     void contradictoryStepsAreRefused() throws IOException {
         Table<String, String> unknown = Table.of("unknown", Codec.UTF8, Codec.UTF8);
         assertThatThrownBy(() -> MigrationStep.drop(1, A)).hasMessageContaining("version 2 or higher");
-        assertThatThrownBy(open(List.of(STEPS.get(0), STEPS.get(0))).migrating()::migrationVersions)
-                .hasMessageContaining("the same table");
-        assertThatThrownBy(open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value)))
-                        .migrating()::migrationVersions)
+        assertThatThrownBy(() -> open(List.of(STEPS.get(0), STEPS.get(0)))).hasMessageContaining("the same table");
+        assertThatThrownBy(() -> open(List.of(MigrationStep.convert(2, unknown, A, (key, value) -> value))))
                 .hasMessageContaining("not passed to the constructor");
     }
 }

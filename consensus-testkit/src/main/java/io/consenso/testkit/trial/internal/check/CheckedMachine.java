@@ -296,6 +296,11 @@ public final class CheckedMachine<S extends ReplicatedState> {
         }
 
         @Override
+        public boolean prepareCapture() throws IOException {
+            return files.prepareCapture();
+        }
+
+        @Override
         public void entryApplied() throws IOException {
             disk.entryApplied(files);
         }

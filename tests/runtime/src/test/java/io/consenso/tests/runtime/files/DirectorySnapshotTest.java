@@ -126,6 +126,32 @@ class DirectorySnapshotTest extends DirectoryTest {
     }
 
     @Test
+    void commandsRunWhileACaptureIsPrepared() throws IOException {
+        PeerId only = start(1);
+        append(only, 1, 10);
+        List<String> steps = new ArrayList<>();
+        hooks(only).prepares = true;
+        hooks(only).step = (call, path) -> steps.add(call);
+
+        var snapshot = cluster.replica(only).orElseThrow().checkpoint();
+        append(only, 2, 10);
+        assertThat(snapshot).isNotDone();
+        run(300);
+
+        assertThat(snapshot).isCompleted();
+        assertThat(steps).filteredOn(List.of("prepare", "capture")::contains).containsExactly("prepare", "capture");
+        hooks(only).step = (call, path) -> {
+            if (call.equals("prepare")) {
+                throw new IOException("no thread");
+            }
+        };
+        append(only, 1, 10);
+        compact(only);
+        restart(only);
+        assertIntact();
+    }
+
+    @Test
     void linkedFilesDoNotDelayTheNextSnapshot() {
         options.largeSnapshotBytes(1_000);
         prepare(1);

@@ -34,6 +34,7 @@ final class FileJournal implements DiskStateMachine {
     static final class Hooks {
         int directoriesFrom = 1;
         boolean linksTail;
+        boolean prepares;
         boolean isDiskState = true;
         boolean reportsErrors = true;
         final List<String> calls = new ArrayList<>();
@@ -95,6 +96,14 @@ final class FileJournal implements DiskStateMachine {
     @Override
     public boolean isIntact(String name, Path file) throws IOException {
         return !Files.readString(file).startsWith("?");
+    }
+
+    @Override
+    public boolean prepareCapture() throws IOException {
+        if (hooks.prepares) {
+            hooks.step.at("prepare", live());
+        }
+        return hooks.prepares;
     }
 
     @Override

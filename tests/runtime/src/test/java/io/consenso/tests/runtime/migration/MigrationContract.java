@@ -253,7 +253,7 @@ abstract class MigrationContract extends ClusterTest<ReplicatedState> {
             assertThat(version(via)).isEqualTo(1);
             loadUntil(via, 1, () -> rowsDone(via) > done + 50);
             cluster.restart(first);
-            run(1);
+            runUntil(() -> cluster.replica(first).isPresent());
             assertThat(rowsDone(first)).isGreaterThan(150);
             loadUntil(via, 1, () -> version(via) == 2);
             assertJobs(2);

@@ -1,0 +1,39 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.MigratingState;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the slow first steps of a migration while the state opens, when no command waits: it runs a first part and
+ * discards it, which loads all classes, and creates the column families. An empty family counts as a missing one.
+ */
+final class Rehearsal {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksStateMachine.class);
+    private static final int ROWS = 16;
+
+    private Rehearsal() {}
+
+    static void run(StateDatabase database, IndexedBatch batch, int version, List<MigrationStep> steps) {
+        MigratingState.Part part;
+        try {
+            part = new PartBuilder(database, batch, version, steps, ROWS).build(null);
+        } catch (Throwable t) {
+            database.requireIntact();
+            LOG.warn("The migration to version {} will stop if it meets the rows that are stored now", version, t);
+            return;
+        }
+        if (part.rowsLeft() == 0) {
+            // This part would replace the tables.
+            return;
+        }
+        RunningMigration.apply(null, database, batch, part.changes(), (table, key, value) -> {});
+        RunningMigration.discard(database, batch);
+        batch.setExpectsMigration(true);
+        database.write(ColumnFamilies.WORK, List.of());
+        MigrationLayout.of(version, steps).passes().forEach(pass -> database.write(pass.shadow(), List.of()));
+    }
+}
