@@ -248,8 +248,8 @@ final class FeatureMutants {
                 mutant(
                                 "verdict-not-stored",
                                 "A verdict outlives restarts.",
-                                "Dispute",
-                                "stored.setVerdict(lost.map(Dispute::encode));",
+                                "StoredVerdicts",
+                                "stored.setVerdict(lost.map(StoredVerdicts::encode));",
                                 "")
                         .foundBy("DisputeTest#aWrongSnapshotKeepsItsVerdict"),
                 mutant(

@@ -36,16 +36,13 @@ final class DigestVote {
         this.isOfState = isOfState;
     }
 
-    /** Replaces what is known of a member. A peer without digests has started anew. */
+    /** Replaces what is known of a member. */
     void report(PeerId member, Digests digests) {
         reports.put(member, digests);
         samples.remove(member);
-        if (digests.isEmpty() && !member.equals(self)) {
-            verdicts.remove(member);
-        }
     }
 
-    /** Takes over a verdict that a member has stored against itself. */
+    /** Takes over a verdict that a member has stored. */
     void adopt(Divergence verdict) {
         if (verdict.isOfState() == isOfState && !isOutvoted(verdict.replica())) {
             verdicts.put(verdict.replica(), verdict);
@@ -57,6 +54,14 @@ final class DigestVote {
         reports.remove(member);
         samples.remove(member);
         verdicts.remove(member);
+        if (member.equals(self)) {
+            verdicts.values().removeIf(verdict -> !verdict.isOutvoted());
+        }
+    }
+
+    /** Ends the verdicts on replicas that have left the group. */
+    void retain(Set<PeerId> members) {
+        verdicts.keySet().retainAll(members);
     }
 
     /** Returns the last entry at which a majority had the digest of this replica in the last judgement, or 0. */
@@ -131,7 +136,6 @@ final class DigestVote {
             samples.clear();
         }
         reports.keySet().retainAll(members);
-        verdicts.keySet().retainAll(members);
         Digests own = reports.getOrDefault(self, Digests.NONE);
         reports.forEach((peer, digests) -> {
             if (!isOutvoted(peer)) {
@@ -185,7 +189,9 @@ final class DigestVote {
         } else if (mayName) {
             long first = digests.firstDifference(other).orElseThrow();
             boolean isFirst = first > Math.max(digests.first(), other.first());
-            if (known == null || (isMajority && !known.isOutvoted()) || (isFirst && !known.isFirst())) {
+            // A restart repeats the check of the verdict, and the peers have only their last one.
+            boolean isNews = known == null || (isOfState ? first > known.index() : isFirst && !known.isFirst());
+            if (isNews || (known != null && isMajority && !known.isOutvoted())) {
                 verdicts.put(
                         peer,
                         known != null && known.isFirst() && !isFirst

@@ -3,10 +3,7 @@
 package io.consenso.runtime.internal.digest;
 
 import io.consenso.Divergence;
-import io.consenso.PeerId;
-import io.consenso.runtime.internal.log.StoredState;
 import io.consenso.runtime.internal.node.ReplicaContext;
-import io.consenso.runtime.proto.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides what follows for this replica if it differs from a seal or from its peers: whether it is ready, serves, or
- * halts. It stores a verdict against it, which then stands until a majority agrees with it again. Loop lane only.
+ * halts. A verdict against it stands until a majority agrees with it again. Loop lane only.
  */
 final class Dispute {
     private static final Logger LOG = LoggerFactory.getLogger(Dispute.class);
@@ -34,7 +31,6 @@ final class Dispute {
 
     private final ReplicaContext context;
     private final Trust trust;
-    private final StoredState stored;
     private final DivergenceSearch.Events events;
     private final Runnable asking;
 
@@ -48,29 +44,12 @@ final class Dispute {
     private boolean isHalting;
 
     /** @param asking exchanges digests with the peers, and then calls {@link #decide} */
-    Dispute(ReplicaContext context, Trust trust, StoredState stored, DivergenceSearch.Events events, Runnable asking) {
+    Dispute(ReplicaContext context, Trust trust, Optional<Divergence> inherited, DivergenceSearch.Events events, Runnable asking) {
         this.context = context;
         this.trust = trust;
-        this.stored = stored;
         this.events = events;
         this.asking = asking;
-        inherited = stored.verdict().map(verdict -> decode(context.self(), verdict));
-    }
-
-    static Divergence decode(PeerId replica, Verdict verdict) {
-        return new Divergence(replica, verdict.getIndex(), verdict.getFirst(), true, verdict.getOfState());
-    }
-
-    private static Verdict encode(Divergence lost) {
-        return Verdict.newBuilder()
-                .setIndex(lost.index())
-                .setFirst(lost.isFirst())
-                .setOfState(lost.isOfState())
-                .build();
-    }
-
-    Optional<Divergence> inherited() {
-        return inherited;
+        this.inherited = inherited;
     }
 
     /**
@@ -81,7 +60,6 @@ final class Dispute {
      */
     void decide(Sides sides, List<Divergence> verdicts, Opinions opinions, long confirmedAt) {
         Optional<Divergence> lost = sides.lost();
-        stored.setVerdict(lost.map(Dispute::encode));
         inherited = inherited.filter(verdict -> lost.isPresent() && lost.get().isOfState() == verdict.isOfState());
         Mismatch excused = excuse(sides, confirmedAt);
         boolean stops = context.options().haltOnDivergence().orElse(events.hasFeatures());

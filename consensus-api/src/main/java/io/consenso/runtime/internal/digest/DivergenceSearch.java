@@ -18,6 +18,7 @@ import io.consenso.spi.Frame;
 import io.consenso.spi.MalformedFrameException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -43,6 +44,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
     private final Trust trust;
     private final StoredState stored;
     private final Opinions opinions = new Opinions();
+    private final StoredVerdicts storedVerdicts;
     private final Dispute dispute;
     private final Sender sender;
     private final Events events;
@@ -93,11 +95,15 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         this.events = events;
         results = new DigestVote(context.self(), false, opinions::votesOnResults);
         states = new DigestVote(context.self(), true, opinions::votesOnState);
-        dispute = new Dispute(context, trust, stored, events, this::askNow);
-        dispute.inherited().ifPresent(verdict -> {
-            adopt(verdict);
-            isStateCanonical = true;
-        });
+        storedVerdicts = new StoredVerdicts(context.self(), stored, opinions);
+        List<Divergence> inherited = storedVerdicts.load();
+        inherited.forEach(this::adopt);
+        // Only certain verdicts are stored.
+        isStateCanonical = !inherited.isEmpty();
+        Optional<Divergence> lost = inherited.stream()
+                .filter(verdict -> verdict.replica().equals(context.self()))
+                .findFirst();
+        dispute = new Dispute(context, trust, lost, events, this::askNow);
     }
 
     private void adopt(Divergence verdict) {
@@ -114,7 +120,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         judge(false);
     }
 
-    /** Ends the verdicts against this replica, because a snapshot of a peer has replaced its state. */
+    /** Ends the disputes of this replica, because a snapshot of a peer has replaced its state. */
     public void stateReplaced() {
         ownState = Digests.NONE;
         forget(context.self());
@@ -174,6 +180,10 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         if (!withState(events.members().members().keySet()).contains(from)) {
             return;
         }
+        if (opinions.of(from).isPresent() && report.getCopiedAt() > opinions.reportOf(from).getCopiedAt()) {
+            // A snapshot has replaced its state.
+            forget(from);
+        }
         results.report(from, Digests.decode(report.getResults()));
         states.report(from, Digests.decode(report.getState()));
         DigestReport cleaned = report.toBuilder()
@@ -181,7 +191,7 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .build();
         opinions.put(from, new Opinions.Opinion(envelope.storageId(), envelope.version(), cleaned));
         if (report.hasVerdict()) {
-            adopt(Dispute.decode(from, report.getVerdict()));
+            adopt(StoredVerdicts.decode(from, report.getVerdict(), true));
         }
         if (report.getAsks()) {
             send(Set.of(from), false);
@@ -272,7 +282,12 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 context.self(),
                 new Opinions.Opinion(
                         stored.storageId(), context.version(), ownOpinion().build()));
-        opinions.members().retainAll(members);
+        // During a replay, the members may be those from before a dispute.
+        if (events.hasCaughtUp()) {
+            opinions.members().retainAll(members);
+            results.retain(members);
+            states.retain(members);
+        }
         results.judge(members, voters, isFinal);
         states.judge(members, voters, isFinal);
         List<Divergence> before = known;
@@ -286,6 +301,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
                 .filter(verdict -> trustsStates || !verdict.isOfState())
                 .toList();
         Sides sides = Sides.of(context.self(), certain, opinions, this::bearsOut);
+        opinions.keepOpen(sides.undecided());
+        storedVerdicts.store(sides.lost(), certain);
         dispute.decide(sides, certain, opinions, results.confirmedAt());
     }
 

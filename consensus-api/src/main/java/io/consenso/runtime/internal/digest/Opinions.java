@@ -7,6 +7,7 @@ import io.consenso.PeerId;
 import io.consenso.Version;
 import io.consenso.runtime.proto.DigestReport;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,13 +19,14 @@ import java.util.TreeMap;
  */
 final class Opinions {
     private final Map<PeerId, Opinion> all = new TreeMap<>();
+    private List<PeerId> standing = List.of();
 
     /** The last report of a member, with the storage that has sent it and the version that its build supports. */
     record Opinion(long storageId, Version build, DigestReport report) {}
 
     void put(PeerId member, Opinion opinion) {
         DigestReport brief =
-                opinion.report().toBuilder().clearResults().clearState().build();
+                opinion.report().toBuilder().clearResults().clearState().clearAsks().build();
         all.put(member, new Opinion(opinion.storageId(), opinion.build(), brief));
     }
 
@@ -42,9 +44,20 @@ final class Opinions {
         return all.keySet();
     }
 
-    /** Returns whether the peer of this verdict may still be right. One that replays has the log against it. */
+    /**
+     * Returns whether the peer of this verdict may still be right. One that has begun to differ in a replay has the log
+     * against it. One that differed before does not lose by a restart.
+     */
     boolean isOpen(Divergence verdict) {
-        return !verdict.isOutvoted() && !reportOf(verdict.replica()).getReplays();
+        return !verdict.isOutvoted() && (standing.contains(verdict.replica()) || !reportOf(verdict.replica()).getReplays());
+    }
+
+    /** Keeps these verdicts open, if their peers have reported. */
+    void keepOpen(List<Divergence> undecided) {
+        standing = undecided.stream()
+                .map(Divergence::replica)
+                .filter(all::containsKey)
+                .toList();
     }
 
     /** Returns the votes of members that agree on the results. */

@@ -13,6 +13,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.proto.Continuation;
 import io.consenso.runtime.proto.GroupConfig;
+import io.consenso.runtime.proto.Opponent;
 import io.consenso.runtime.proto.Place;
 import io.consenso.runtime.proto.RecordStage;
 import io.consenso.runtime.proto.RuntimeState;
@@ -48,6 +49,7 @@ public final class StoredState {
     private Optional<Place> place;
 
     private Optional<Verdict> verdict;
+    private List<Opponent> opponents;
     private long copiedAt;
     private MemberKind kind;
     private Version version;
@@ -84,6 +86,7 @@ public final class StoredState {
             record = decodeRecord(state, self, this.storageId);
             place = state.hasPlace() ? Optional.of(state.getPlace()) : Optional.empty();
             verdict = state.hasVerdict() ? Optional.of(state.getVerdict()) : Optional.empty();
+            opponents = state.getOpponentsList();
             copiedAt = state.getCopiedAt();
         } catch (InvalidProtocolBufferException e) {
             throw new IOException("cannot decode the group's hard state; the storage is damaged", e);
@@ -186,6 +189,17 @@ public final class StoredState {
     public void setVerdict(Optional<Verdict> standing) {
         changed |= !verdict.equals(standing);
         verdict = standing;
+    }
+
+    /** Returns the peers that differ from this replica and may be right. */
+    public List<Opponent> opponents() {
+        return opponents;
+    }
+
+    /** Stored with the next write. */
+    public void setOpponents(List<Opponent> standing) {
+        changed |= !opponents.equals(standing);
+        opponents = standing;
     }
 
     /** Returns the index of the snapshot that this replica has fetched last, or 0 once a check has confirmed its state. */
@@ -326,6 +340,7 @@ public final class StoredState {
         storageId = continuation.getStorageId();
         record = FoundingRecord.EMPTY.at(RecordStage.AGREED);
         verdict = Optional.empty();
+        opponents = List.of();
         copiedAt = 0;
         group = group.map(
                 config -> config.toBuilder().addContinuations(continuation).build());
@@ -395,6 +410,7 @@ public final class StoredState {
         encodeRecord(state);
         place.ifPresent(state::setPlace);
         verdict.ifPresent(state::setVerdict);
+        state.addAllOpponents(opponents);
         state.setCopiedAt(copiedAt);
         counts.writeTo(state);
         state.setGroupId(groupId);

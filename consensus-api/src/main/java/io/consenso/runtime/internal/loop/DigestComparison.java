@@ -71,10 +71,14 @@ public final class DigestComparison {
 
     /** Lets a stored verdict hold the replica before it can serve. Call it before the first run. */
     void start() {
-        stored.verdict().ifPresent(verdict -> {
-            features.check().repeat(verdict.getIndex());
+        if (stored.verdict().isPresent() || !stored.opponents().isEmpty()) {
             search().reconsider();
-        });
+            search().known().stream()
+                    .filter(Divergence::isOfState)
+                    .mapToLong(Divergence::index)
+                    .max()
+                    .ifPresent(features.check()::repeat);
+        }
     }
 
     /** Follows the beginning or the end of a mismatch with the seals. Any thread. */
@@ -118,7 +122,13 @@ public final class DigestComparison {
     /** Returns the replicas that are known to differ. Any thread. */
     public List<Divergence> known() {
         DivergenceSearch begun = search;
-        return begun == null ? List.of() : begun.known();
+        // Nothing may wake the search after the removal of a member.
+        return begun == null
+                ? List.of()
+                : begun.known().stream()
+                        .filter(found -> found.replica().equals(context.self())
+                                || current.progress().membership().contains(found.replica()))
+                        .toList();
     }
 
     /** Compares the digest of the whole state with those of the others. Any thread. */
