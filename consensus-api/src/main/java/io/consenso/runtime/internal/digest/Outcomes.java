@@ -94,11 +94,12 @@ public final class Outcomes {
     public void raise(Version before, Version raised) {
         // Builds of the application may have given different replies while they were mixed.
         boolean isNewBuild = raised.application() > before.application();
-        if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(before))) {
+        isFirstEntry = !Format.DIGESTS.isPartOf(before);
+        // A seal must not cover the digest of version 3, in which the order of writes counts.
+        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
+        if (hasBegun || (Format.DIGESTS.isPartOf(raised) && (isNewBuild || isFirstEntry))) {
             digest.begin();
         }
-        isFirstEntry = !Format.DIGESTS.isPartOf(before);
-        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
         follow(raised);
     }
 

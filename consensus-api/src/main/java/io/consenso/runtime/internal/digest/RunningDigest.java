@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A digest of all results of a replica up to each entry: whether each command was rejected, its reply, and its effects.
  * Once two replicas differ, all their later digests do. It begins at the entry that gives the group version 3 of the
- * library, and again when the version of the application rises. Snapshots contain it.
+ * library, again with version 4, and when the version of the application rises. Snapshots contain it.
  *
  * <p>The digests of the last seconds stay, so that the first difference can be found.
  */
