@@ -388,6 +388,7 @@ public final class ApplyLane {
                 tasks.leaveUnmeasured();
                 trigger.disregardLast();
             }
+            features.outcomes().lookAhead(position.index(), tail);
             features.publish(position.index());
             alarm.set(applier.timerDueMillis());
             serveGranted();
@@ -439,7 +440,7 @@ public final class ApplyLane {
     }
 
     private void serveGranted() {
-        if (!isPaused && !installation.isWaiting() && trust.mayServe()) {
+        if (!isPaused && !installation.isWaiting() && features.outcomes().mayShow(position.index())) {
             queries.serveUpTo(position.index());
         }
     }

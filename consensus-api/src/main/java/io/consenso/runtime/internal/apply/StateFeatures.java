@@ -125,7 +125,7 @@ public final class StateFeatures {
 
     /** Reports to the feed and to the check that the state is at this entry. */
     void publish(long index) {
-        if (effects != null && outcomes.trust().mayServe()) {
+        if (effects != null && outcomes.mayShow(index)) {
             effects.feed().publish(index);
         }
         check.passed(index);

@@ -7,6 +7,7 @@ import io.consenso.Command;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ public final class Outcomes {
     private final Trust trust;
     private final Replay replay;
     private final Seals seals;
+    private final SealPreview preview;
     private CallDigest calls = new CallsInOrder(digest);
     private boolean hasSeals;
     private boolean hasBegun;
@@ -37,6 +39,7 @@ public final class Outcomes {
         this.replay = replay;
         trust = new Trust(!context.options().haltOnDivergence().orElse(true));
         seals = new Seals(context, trust, replay, mismatchChanged);
+        preview = new SealPreview(context.name(), digest, replay);
     }
 
     public RunningDigest digest() {
@@ -127,6 +130,18 @@ public final class Outcomes {
         }
     }
 
+    /** Compares the state with the seals in the rest of the stored log. Call it before {@link #mayShow}. */
+    public void lookAhead(long appliedIndex, LogView log) {
+        if (hasSeals && !trust.acceptsDifferences()) {
+            preview.follow(appliedIndex, log);
+        }
+    }
+
+    /** Returns whether queries and subscribers may see the state at this index. */
+    public boolean mayShow(long appliedIndex) {
+        return trust.mayServe() && !preview.refutes(appliedIndex);
+    }
+
     /**
      * Returns whether the state at this index may be captured. A seal in the rest of the stored log may refute it. A
      * requested snapshot waits only for committed entries, because a repair may need it before anything can commit. In
@@ -136,7 +151,7 @@ public final class Outcomes {
         boolean isReplaying = hasSeals
                 && index < replay.lastIndex()
                 && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
-        return !isReplaying && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
+        return !isReplaying && mayShow(index) && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
     }
 
     /** Continues with the digest of a snapshot. */

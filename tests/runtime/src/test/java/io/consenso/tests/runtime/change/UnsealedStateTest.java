@@ -1,0 +1,59 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.PeerId;
+import io.consenso.ReadMode;
+import io.consenso.tests.runtime.change.Account.Build;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a replica may do between an entry and its seal. */
+class UnsealedStateTest extends BuildsTest {
+    @ParameterizedTest
+    @EnumSource(names = {"FIRST", "ADDS_36"})
+    void aLocalQueryWithoutAQuorumSeesOnlyWhatTheStoredSealsConfirm(Build build) {
+        PeerId leader = begin(3);
+        add(leader, 100);
+        run(200);
+        cluster.peers().forEach(cluster::crash);
+        for (PeerId peer : cluster.peers()) {
+            restart(List.of(peer), build, 1);
+            run(200);
+            CompletableFuture<Bytes> answer = cluster.query(peer, Bytes.EMPTY, ReadMode.LOCAL);
+            CompletableFuture<?> snapshot = cluster.checkpoint(peer);
+            run(200);
+            if (build == Build.FIRST) {
+                assertThat(answer).isCompleted();
+            } else {
+                assertThat(answer.getNow(Bytes.EMPTY)).isNotEqualTo(Bytes.ofLong(37));
+            }
+            cluster.crash(peer);
+            snapshot.cancel(false);
+        }
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    /** The replay applies a megabyte at a time, and answers queries in between. */
+    @Test
+    void aLocalQueryInALongReplayDoesNotSeeAnOutcomeThatTheNextEntryRefutes() {
+        PeerId only = begin(1);
+        String large = "0".repeat(600_000);
+        cluster.await(send(only, large), SOON);
+        add(only, 100);
+        long index = cluster.status(only).appliedIndex();
+        cluster.await(send(only, large), SOON);
+        restart(List.of(only), Build.ADDS_36, 1);
+        CompletableFuture<Bytes> answer = cluster.query(only, Bytes.EMPTY, ReadMode.atLeast(index));
+        run(5_000);
+
+        assertThat(answer).isCompletedExceptionally();
+    }
+}
