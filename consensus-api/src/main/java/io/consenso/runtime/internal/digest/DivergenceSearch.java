@@ -180,7 +180,8 @@ public final class DivergenceSearch implements DigestSamples.Listener {
         if (!withState(events.members().members().keySet()).contains(from)) {
             return;
         }
-        if (opinions.of(from).isPresent() && report.getCopiedAt() > opinions.reportOf(from).getCopiedAt()) {
+        if (opinions.of(from).isPresent()
+                && report.getCopiedAt() > opinions.reportOf(from).getCopiedAt()) {
             // A snapshot has replaced its state.
             forget(from);
         }

@@ -25,8 +25,11 @@ final class Opinions {
     record Opinion(long storageId, Version build, DigestReport report) {}
 
     void put(PeerId member, Opinion opinion) {
-        DigestReport brief =
-                opinion.report().toBuilder().clearResults().clearState().clearAsks().build();
+        DigestReport brief = opinion.report().toBuilder()
+                .clearResults()
+                .clearState()
+                .clearAsks()
+                .build();
         all.put(member, new Opinion(opinion.storageId(), opinion.build(), brief));
     }
 
@@ -49,7 +52,9 @@ final class Opinions {
      * against it. One that differed before does not lose by a restart.
      */
     boolean isOpen(Divergence verdict) {
-        return !verdict.isOutvoted() && (standing.contains(verdict.replica()) || !reportOf(verdict.replica()).getReplays());
+        return !verdict.isOutvoted()
+                && (standing.contains(verdict.replica())
+                        || !reportOf(verdict.replica()).getReplays());
     }
 
     /** Keeps these verdicts open, if their peers have reported. */

@@ -52,7 +52,8 @@ final class SealPreview {
             return;
         }
         readTo = Math.max(readTo, appliedIndex);
-        while (readTo < replay.lastIndex() && (ahead.isEmpty() || ahead.getLast().index() < appliedIndex)) {
+        while (readTo < replay.lastIndex()
+                && (ahead.isEmpty() || ahead.getLast().index() < appliedIndex)) {
             readNext(log);
         }
         boolean wasRefuted = refutedBy > 0;
@@ -76,7 +77,8 @@ final class SealPreview {
                     add(EntryCodec.decode(entry.payload()).seal(), entry.index());
                 }
             }
-            readTo = entries.isEmpty() ? readTo : entries.get(entries.size() - 1).index();
+            readTo =
+                    entries.isEmpty() ? readTo : entries.get(entries.size() - 1).index();
         } catch (UncheckedIOException | MalformedFrameException e) {
             // The entry may still be replaced. If it is committed, applying it reports the damage.
             LOG.debug("{}: cannot read the seals from entry {} on", name, from, e);

@@ -39,7 +39,8 @@ record StoredVerdicts(PeerId self, StoredState stored, Opinions opinions) {
         stored.setVerdict(lost.map(StoredVerdicts::encode));
         stored.setOpponents(verdicts.stream()
                 .filter(verdict -> !verdict.replica().equals(self))
-                .filter(verdict -> opinions.isOpen(verdict) || (verdict.isOutvoted() && opinions.isNewer(self, verdict.replica())))
+                .filter(verdict ->
+                        opinions.isOpen(verdict) || (verdict.isOutvoted() && opinions.isNewer(self, verdict.replica())))
                 .map(this::encodeOpponent)
                 .toList());
     }

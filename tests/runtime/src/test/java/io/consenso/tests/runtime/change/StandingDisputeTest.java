@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.consenso.PeerId;
 import io.consenso.tests.runtime.change.Account.Build;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,14 +119,15 @@ class StandingDisputeTest extends BuildsTest {
         restart(others(old), Build.ADDS_36, 2);
         run(5_000);
         assertThat(others(old))
-                .allSatisfy(peer -> assertThat(health(peer).problem().orElse("ready"))
-                        .contains("go back to the former build"));
+                .allSatisfy(peer ->
+                        assertThat(health(peer).problem().orElse("ready")).contains("go back to the former build"));
 
         restart(cluster.peers(), Build.FIRST, 1);
         assertAllServe(101);
     }
 
     /** Multi-Paxos learns of its members only as it replays. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDisputeWithAMemberThatWasAddedOutlivesARestartUntilItIsRemoved(boolean isVoter) {
