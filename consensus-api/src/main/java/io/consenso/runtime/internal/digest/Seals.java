@@ -63,6 +63,11 @@ public final class Seals {
         return !unsealed.isEmpty();
     }
 
+    /** Returns whether an outcome up to this entry has no seal yet. */
+    synchronized boolean hasUnsealedUpTo(long index) {
+        return !unsealed.isEmpty() && unsealed.element().index() <= index;
+    }
+
     synchronized void add(EntryOutcome outcome) {
         unsealed.add(outcome);
         count(outcome.heapBytes());
