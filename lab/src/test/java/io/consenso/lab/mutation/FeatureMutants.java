@@ -10,7 +10,7 @@ final class FeatureMutants {
     private FeatureMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(files(), timers(), feed(), views(), digests(), seals())
+        return Stream.of(files(), timers(), feed(), views(), digests(), seals(), disputes())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -280,5 +280,31 @@ final class FeatureMutants {
                                 "trust.isUndisputed()",
                                 "trust.mayTakeSnapshot()")
                         .foundBy("RemedyTest#aPlannedStopInADisputeKeepsTheWayBack"));
+    }
+
+    private static List<Mutant> disputes() {
+        return List.of(
+                mutant(
+                                "opponent-not-stored",
+                                "An undecided dispute outlives restarts.",
+                                "StoredVerdicts",
+                                "stored.opponents()",
+                                "List.<Opponent>of()")
+                        .foundBy("StandingDisputeTest#aWrongLeaderDoesNotWinByARestartWhileItsOpponentIsDown"),
+                mutant(
+                                "stored-seal-ignored",
+                                "A replay shows no state that a later stored seal refutes.",
+                                "Outcomes",
+                                "&& !preview.refutes(appliedIndex)",
+                                "")
+                        .foundBy(
+                                "UnsealedStateTest#aLocalQueryInALongReplayDoesNotSeeAnOutcomeThatTheNextEntryRefutes"),
+                mutant(
+                                "snapshot-before-its-seal",
+                                "A snapshot that is only due waits for the seal of its entry.",
+                                "StateCapture",
+                                "!awaitsSeal.test(next.index())",
+                                "true")
+                        .foundBy("UnsealedStateTest#aSnapshotThatIsDueAtAWrongEntryKeepsTheWayBack"));
     }
 }

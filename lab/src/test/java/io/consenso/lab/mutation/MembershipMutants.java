@@ -548,8 +548,8 @@ final class MembershipMutants {
                         "members-left-out-of-the-snapshot",
                         "A snapshot contains the members at its index.",
                         "StateCapture",
-                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
-                        "events.captured(applied, events.founders(), trigger.kept(), header, state, waiting);",
+                        "Membership group = members();",
+                        "Membership group = events.founders();",
                         "ReplicaMembershipTest#theMembersSurviveARestartOfAllReplicas"),
                 mutant(
                         "members-of-a-restored-snapshot-forgotten",

@@ -337,22 +337,14 @@ final class RuntimeMutants {
                         "snapshot-labelled-ahead-of-its-state",
                         "A snapshot contains all entries up to its index (5).",
                         "StateCapture",
-                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
-                        """
-                        LogPosition label =
-                                new LogPosition(applied.index() + 1, applied.epoch());
-                        events.captured(label, members(), trigger.kept(), applier.capture(), state, waiting);
-                        """),
+                        "events.captured(applied, group,",
+                        "events.captured(new LogPosition(applied.index() + 1, applied.epoch()), group,"),
                 mutant(
                         "snapshot-labelled-behind-its-state",
                         "A snapshot contains no entry after its index (5).",
                         "StateCapture",
-                        "events.captured(applied, members(), trigger.kept(), header, state, waiting);",
-                        """
-                        LogPosition label =
-                                new LogPosition(Math.max(1, applied.index() - 1), applied.epoch());
-                        events.captured(label, members(), trigger.kept(), applier.capture(), state, waiting);
-                        """),
+                        "events.captured(applied, group,",
+                        "events.captured(new LogPosition(Math.max(1, applied.index() - 1), applied.epoch()), group,"),
                 mutant(
                         "older-snapshot-replaces-a-newer-one",
                         "A snapshot never replaces a newer one, because the log before the newer one may be deleted.",

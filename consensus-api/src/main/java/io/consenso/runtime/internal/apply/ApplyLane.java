@@ -140,7 +140,16 @@ public final class ApplyLane {
         this.events = events;
         this.trigger = trigger;
         capture = new StateCapture(
-                context, lane, machine, store, applier, trigger, events, position::get, this::mayCapture);
+                context,
+                lane,
+                machine,
+                store,
+                applier,
+                trigger,
+                events,
+                position::get,
+                this::mayCapture,
+                outcomes::awaitsSeal);
         installation = new Installation(context, lane, position, capture, features, new FromInstallation());
     }
 

@@ -77,6 +77,7 @@ final class Installation {
     }
 
     private void install(SnapshotStore.Stored snapshot, Consumer<SnapshotMeta> done, Runnable lost) {
+        capture.discardUnwritten();
         if (events.isEnding() || capture.deferWhileStreaming(() -> installLater(snapshot, done, lost))) {
             return;
         }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ public final class StateCapture {
     private final SnapshotTrigger trigger;
     private final Events events;
     private final BooleanSupplier hasState;
+    private final LongPredicate awaitsSeal;
     private final Supplier<LogPosition> position;
     private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
 
@@ -62,6 +64,10 @@ public final class StateCapture {
     private long storedChanges;
 
     private @Nullable LastSnapshot last;
+    private @Nullable Unwritten unwritten;
+
+    /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
+    private record Unwritten(long index, ReplicatedState.Snapshot state, Runnable write) {}
 
     /** Connects the captured states with the stored snapshots. */
     public interface Events {
@@ -96,7 +102,8 @@ public final class StateCapture {
             SnapshotTrigger trigger,
             Events events,
             Supplier<LogPosition> position,
-            BooleanSupplier hasState) {
+            BooleanSupplier hasState,
+            LongPredicate awaitsSeal) {
         this.context = context;
         host = context.node().host();
         callbacks = context.callbacks();
@@ -109,6 +116,7 @@ public final class StateCapture {
         this.events = events;
         this.position = position;
         this.hasState = hasState;
+        this.awaitsSeal = awaitsSeal;
     }
 
     void applied(Entry entry) {
@@ -154,7 +162,7 @@ public final class StateCapture {
         // If this build is stopped because it cannot read its log, the former one must apply that log again.
         boolean isSafe = hasState.getAsBoolean() && !applier.hasUnreadableLog();
         if (isUseful && isSafe && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
-            capture(position.get());
+            capture(position.get(), true);
         }
         if (!trigger.isInProgress()) {
             request.end();
@@ -167,6 +175,11 @@ public final class StateCapture {
     }
 
     void captureIfDue() {
+        if (unwritten != null && hasState.getAsBoolean()) {
+            writeIfSealed(isRequested() || last != null || trigger.isOverdue());
+        } else {
+            discardUnwritten();
+        }
         if (last != null) {
             continueLast(last);
         } else if (hasState.getAsBoolean()) {
@@ -190,7 +203,7 @@ public final class StateCapture {
                                 + "needs another one; if this repeats, raise catchUpBytesMax",
                         context.name());
             }
-            capture(position.get());
+            capture(position.get(), asked || isOverdue);
         }
     }
 
@@ -220,7 +233,7 @@ public final class StateCapture {
      * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
      * continues.
      */
-    private void capture(LogPosition applied) {
+    private void capture(LogPosition applied, boolean isNeeded) {
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
         capturedChanges = changes();
@@ -235,7 +248,34 @@ public final class StateCapture {
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }
-        events.captured(applied, members(), trigger.kept(), header, state, waiting);
+        Membership group = members();
+        SnapshotTrigger.Kept kept = trigger.kept();
+        unwritten = new Unwritten(
+                applied.index(), state, () -> events.captured(applied, group, kept, header, state, waiting));
+        writeIfSealed(isNeeded);
+    }
+
+    /** A snapshot that is needed does not wait, because the seal needs a quorum and space in the log. */
+    private void writeIfSealed(boolean isNeeded) {
+        Unwritten next = unwritten;
+        if (next != null && (isNeeded || !awaitsSeal.test(next.index()))) {
+            unwritten = null;
+            next.write().run();
+        }
+    }
+
+    /** Gives up a captured state that waits for its seal. */
+    void discardUnwritten() {
+        Unwritten dropped = unwritten;
+        if (dropped != null) {
+            unwritten = null;
+            trigger.failed(host.nanoTime());
+            try {
+                dropped.state().release();
+            } catch (Exception e) {
+                LOG.warn("{}: a snapshot's release() threw", context.name(), e);
+            }
+        }
     }
 
     /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
@@ -307,6 +347,7 @@ public final class StateCapture {
     }
 
     void refuseAll() {
+        discardUnwritten();
         checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
         checkpoints.clear();
     }

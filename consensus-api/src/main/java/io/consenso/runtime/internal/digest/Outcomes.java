@@ -154,6 +154,11 @@ public final class Outcomes {
         return !isReplaying && mayShow(index) && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
     }
 
+    /** Returns whether a seal may still refute the state that the replica had at this index. */
+    public boolean awaitsSeal(long index) {
+        return !trust.acceptsDifferences() && seals.hasUnsealedUpTo(index);
+    }
+
     /** Continues with the digest of a snapshot. */
     public void restore(long index, OptionalLong stored, Version group) {
         digest.restore(stored);

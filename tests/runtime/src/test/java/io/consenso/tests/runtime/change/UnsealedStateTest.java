@@ -8,8 +8,11 @@ import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.tests.runtime.change.Account.Build;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -55,5 +58,72 @@ class UnsealedStateTest extends BuildsTest {
         run(5_000);
 
         assertThat(answer).isCompletedExceptionally();
+    }
+
+    @Test
+    void aSnapshotThatIsDueAtAWrongEntryKeepsTheWayBack() {
+        options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
+        PeerId old = begin(3);
+        PeerId first = others(old).get(0);
+        upgrade(first, Build.ADDS_36, 2);
+        lead(old);
+        add(old, 100);
+        runUntil(() -> cluster.isHalted(first));
+
+        restart(List.of(first), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Tag("long")
+    @Test
+    void snapshotsContinueAlthoughSomeOutcomesAreAlwaysUnsealed() {
+        options.snapshotEvery(20, 1 << 20, Duration.ofHours(1));
+        PeerId leader = begin(3);
+        delayMessages(5, 0);
+        List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            answers.add(send(leader, "1"));
+            run(1);
+        }
+
+        assertThat(answers.get(answers.size() - 1)).isNotDone();
+        assertThat(cluster.peers())
+                .allSatisfy(peer -> assertThat(cluster.status(peer).snapshotIndex())
+                        .isGreaterThan(cluster.status(peer).appliedIndex() / 2));
+    }
+
+    @Tag("long")
+    @Test
+    void anOverdueSnapshotIsWrittenInADisputeUnderLoad() {
+        options.servesClients(true)
+                .snapshotEvery(20, 1 << 20, Duration.ofHours(1))
+                .catchUpBytesMax(8_000);
+        beginWithWitness();
+        PeerId leader = cluster.peer(1);
+        lead(leader);
+        cluster.machine(leader).hidden = 7;
+        check();
+        run(1_000);
+        long disputed = cluster.status(leader).appliedIndex();
+        delayMessages(5, 0);
+        List<CompletableFuture<Bytes>> answers = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            answers.add(send(leader, "0".repeat(50)));
+            run(1);
+        }
+
+        assertThat(answers.get(answers.size() - 1)).isNotDone();
+        assertThat(health(leader).isReady()).isFalse();
+        assertThat(cluster.status(leader).snapshotIndex()).isGreaterThan(disputed);
+    }
+
+    @Test
+    void aRequestedSnapshotDoesNotWaitForASealThatCannotCome() {
+        options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
+        PeerId leader = begin(3);
+        add(leader, 1);
+        others(leader).forEach(cluster::crash);
+
+        assertThat(checkpoint(leader).index()).isEqualTo(cluster.status(leader).appliedIndex());
     }
 }
