@@ -26,6 +26,9 @@ final class Dispute {
     private static final String GO_BACK = "go back to the former build and keep the data";
     private static final String GO_BACK_OR_REBUILD = "if this is a new build, " + GO_BACK
             + "; otherwise start it with an empty directory, and replace its storage to rebuild it";
+    private static final String DECIDE = "if one is a new build, " + GO_BACK
+            + "; otherwise compare them with local queries, keep the right one, and rebuild the others";
+    private static final String NO_ROW = "; a check names no row, so keep the directory to find the cause";
     private static final String REPLAY_ADVICE = "; start the build that has acknowledged it, with the same data."
             + " If this is that build, its state machine is not deterministic, or its snapshot is wrong";
 
@@ -44,7 +47,12 @@ final class Dispute {
     private boolean isHalting;
 
     /** @param asking exchanges digests with the peers, and then calls {@link #decide} */
-    Dispute(ReplicaContext context, Trust trust, Optional<Divergence> inherited, DivergenceSearch.Events events, Runnable asking) {
+    Dispute(
+            ReplicaContext context,
+            Trust trust,
+            Optional<Divergence> inherited,
+            DivergenceSearch.Events events,
+            Runnable asking) {
         this.context = context;
         this.trust = trust;
         this.events = events;
@@ -118,10 +126,10 @@ final class Dispute {
                 .filter(text -> !text.isEmpty() && !shown.isOfState())
                 .findFirst()
                 .map(text -> ": " + text)
-                .orElse("");
+                .orElse(shown.isOfState() ? NO_ROW : "");
         String advice = sides.isNewBuild()
                 ? "; this build differs from the older one, so " + GO_BACK
-                : sides.outvoted().isPresent() ? "; " + GO_BACK_OR_REBUILD : "";
+                : "; " + (sides.outvoted().isPresent() ? GO_BACK_OR_REBUILD : DECIDE);
         return Optional.of(shown + difference + advice);
     }
 

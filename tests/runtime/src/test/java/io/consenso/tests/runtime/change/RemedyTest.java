@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dispute ends with the right state, also if members lag, restart or change their builds meanwhile. */
 class RemedyTest extends BuildsTest {
@@ -131,6 +134,44 @@ class RemedyTest extends BuildsTest {
         runUntil(() -> health(right).isReady() && health(away).isReady());
         cluster.await(cluster.replaceStorage(cluster.awaitLeader(SOON), wrong), SOON);
         assertAllServe(101);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrongLeaderCanBeRebuiltFromTheLogWithItsSeals(boolean hasWitness) {
+        PeerId wrong = PeerId.of("n2");
+        if (hasWitness) {
+            disputeWithAWrongLeader();
+        } else {
+            begin(3);
+            upgrade(wrong, Build.ADDS_36, 1);
+            lead(wrong);
+            add(wrong, 100);
+            run(5_000);
+        }
+        useBuild(wrong, Build.FIRST, 1);
+        cluster.loseDisk(wrong);
+        run(5_000);
+        cluster.await(cluster.replaceStorage(cluster.leader().orElseThrow(), wrong), SOON);
+        check();
+        assertAllServe(101);
+
+        assertThat(cluster.peers()).allMatch(peer -> replica(peer).divergences().isEmpty());
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
+    void aRecoveryEndsAnUndecidedCheck() {
+        beginWithWitness();
+        cluster.machine(cluster.peer(2)).hidden = 7;
+        check();
+        run(1_000);
+        cluster.peers().forEach(cluster::crash);
+        recover(cluster.peer(1));
+
+        runUntil(() -> health(cluster.peer(1)).isReady());
     }
 
     private void disputeWithAWrongLeader() {
