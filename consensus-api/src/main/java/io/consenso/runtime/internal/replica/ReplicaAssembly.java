@@ -125,7 +125,11 @@ final class ReplicaAssembly {
                 store.live().get().ensureOpen();
             }
             if (newest.isPresent()) {
-                state.beginHistoryIfRestored(context, newest.get().meta().index());
+                long index = newest.get().meta().index();
+                state.beginHistoryIfRestored(context, index);
+                if (state.isMember() && isFetched(index, tail)) {
+                    state.setCopiedAt(index);
+                }
             }
             FrameSender frames = new FrameSender(context, state);
             snapshots = Snapshots.of(context, setup.kind(), store, frames, new FromSnapshots());
@@ -144,6 +148,16 @@ final class ReplicaAssembly {
             // The restored sessions use the memory budget, and a state in files is open.
             apply.close();
             throw t;
+        }
+    }
+
+    /** Returns whether the log lacks the last entry of a snapshot, as it does if a crash has ended its installation. */
+    private static boolean isFetched(long snapshotIndex, LogTail tail) {
+        try {
+            return tail.epochAt(snapshotIndex).isEmpty();
+        } catch (UncheckedIOException damaged) {
+            // The entry exists, and a repair follows.
+            return false;
         }
     }
 

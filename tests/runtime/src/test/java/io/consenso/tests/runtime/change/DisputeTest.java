@@ -161,6 +161,27 @@ class DisputeTest extends BuildsTest {
     }
 
     @Test
+    void aCrashDuringTheRestoreDoesNotMakeACopyASecondOpinion() {
+        options.trailingEntries(0);
+        PeerId wrong = begin(3);
+        PeerId copy = others(wrong).get(0);
+        cluster.crash(copy);
+        cluster.machine(wrong).hidden = 7;
+        add(wrong, 1);
+        checkpoint(wrong);
+        restart(List.of(copy), Build.FIRST, 1);
+        runUntil(() -> cluster.machine(copy).hidden == 7);
+        upgrade(copy, Build.FIRST, 1);
+        check();
+        run(5_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.peers())
+                .allSatisfy(peer -> assertThat(health(peer).problem().orElseThrow())
+                        .contains("a check names no row", "rebuild the others"));
+    }
+
+    @Test
     void aCheckFromBeforeTheStartIsNotRepeated() {
         PeerId leader = begin(3);
         PeerId switched = others(leader).get(0);
