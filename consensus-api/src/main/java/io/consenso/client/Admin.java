@@ -178,7 +178,8 @@ public final class Admin implements GroupAdmin {
     /**
      * Writes a backup that contains all commands that were acknowledged before this call, and the name of the group.
      * {@link Backup#verify} and {@link Backup#restore} read it. Does not close the stream. If the future fails, discard
-     * what was written and try again. Cancelling the future ends the backup after the current write.
+     * what was written and try again. Cancelling the future ends the backup after the current write. It fails with {@code
+     * ChangeRefused} if the leader is not ready because it {@linkplain Divergence differs} from other members.
      */
     public CompletableFuture<Backup> backup(OutputStream out) {
         CompletableFuture<Backup> done = new CompletableFuture<>();

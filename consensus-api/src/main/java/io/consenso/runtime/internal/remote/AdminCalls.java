@@ -22,6 +22,7 @@ import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.ClientRequest;
 import io.consenso.runtime.proto.MemberReport;
 import io.consenso.runtime.proto.SnapshotChunk;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -64,6 +65,12 @@ record AdminCalls(ReplicaContext context, ServedReplica replica) {
     }
 
     private CompletableFuture<ClientReply.Builder> checkpoint(boolean isLinearizable) {
+        // Only a backup asks for a linearizable one.
+        Optional<String> difference = replica.difference().filter(text -> isLinearizable);
+        if (difference.isPresent()) {
+            return CompletableFuture.failedFuture(
+                    new ConsensusException.NotSupported(context.self() + " gives no backup: " + difference.get()));
+        }
         CompletableFuture<SnapshotMeta> taken = isLinearizable
                 ? replica.query(Reads.BARRIER, ReadMode.LINEARIZABLE, null).thenCompose(passed -> replica.checkpoint())
                 : replica.checkpoint();

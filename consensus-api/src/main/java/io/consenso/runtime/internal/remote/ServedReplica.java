@@ -52,6 +52,9 @@ public interface ServedReplica {
 
     List<Divergence> divergences();
 
+    /** Returns why the replica is not ready, if that is because it differs from others. */
+    Optional<String> difference();
+
     Status status();
 
     /** Returns the version in effect at the applied position. Unlike {@link #status}, it never reads the disk. */

@@ -137,6 +137,11 @@ public final class RunningReplica implements ServedReplica {
     }
 
     @Override
+    public Optional<String> difference() {
+        return parts.apply.features().outcomes().trust().problem();
+    }
+
+    @Override
     public CompletableFuture<Long> check() {
         return checks.begin();
     }
