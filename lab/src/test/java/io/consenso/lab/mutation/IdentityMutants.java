@@ -23,7 +23,7 @@ final class IdentityMutants {
                         "restore-keeps-the-history",
                         "A restored backup begins a new history.",
                         "ReplicaAssembly",
-                        "state.beginHistoryIfRestored(context, newest.get().meta().index());",
+                        "state.beginHistoryIfRestored(context, index);",
                         "",
                         "GroupIdentityTest#aClientFailsAfterARestoreAndANewOneWorks"),
                 mutant(
