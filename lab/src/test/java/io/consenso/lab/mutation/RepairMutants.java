@@ -21,8 +21,8 @@ final class RepairMutants {
                         "damaged-replica-answers-queries",
                         "A replica without its state answers no query.",
                         "runtime/ApplyLane",
-                        "if (!isPaused && !installation.isWaiting() &&",
-                        "if (!installation.isWaiting() &&",
+                        "return !isPaused && !installation.isWaiting() &&",
+                        "return !installation.isWaiting() &&",
                         "ReplicaRepairTest#aReplicaUnderRepairNeitherVotesNorAnswersAndSaysWhy"),
                 mutant(
                         "snapshot-ends-at-the-damage",

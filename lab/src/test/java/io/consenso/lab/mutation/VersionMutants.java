@@ -113,9 +113,9 @@ final class VersionMutants {
                 mutant(
                         "error-of-a-step-halts",
                         "A step of a migration halts no replica.",
-                        "ApplyLane",
+                        "LeaderWork",
                         "planned.completeExceptionally(t)",
-                        "fail(t)",
+                        "fail.accept(t)",
                         "HeapMigrationTest#anErrorOfAStepHaltsNoReplica"),
                 mutant(
                         "failed-conversion-swallowed",

@@ -3,7 +3,6 @@
 package io.consenso.runtime.internal.apply;
 
 import io.consenso.ConsensusException;
-import io.consenso.DiskState;
 import io.consenso.GroupIdentity;
 import io.consenso.LogPosition;
 import io.consenso.ReplicatedState;
@@ -34,7 +33,6 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.SnapshotStore;
-import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -59,6 +57,7 @@ public final class ApplyLane {
     private final StateCapture capture;
     private final Installation installation;
     private final QueryRunner queries;
+    private final LeaderWork leaderWork;
     private final StateFeatures features;
     private final Trust trust;
     private final TimerAlarm alarm;
@@ -76,12 +75,9 @@ public final class ApplyLane {
     private final Histogram latency = new Histogram();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long committed;
-    private Optional<Waiting> toExecute = Optional.empty();
     private volatile boolean isPaused;
     private volatile boolean closing;
     private volatile boolean stopped;
-
-    private record Waiting(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {}
 
     /** Receives the events of the apply lane. */
     public interface Events extends StateCapture.Events {
@@ -137,6 +133,7 @@ public final class ApplyLane {
         this.requests = requests;
         tasks = new ApplyTasks(host, lane, this::refuseAllIfStopped);
         applyingCommitted = tasks.timed(this::applyCommitted);
+        leaderWork = new LeaderWork(machine, applier, features.migrations(), position, this::fail);
         this.events = events;
         this.trigger = trigger;
         capture = new StateCapture(
@@ -266,7 +263,7 @@ public final class ApplyLane {
      */
     public void execute(long atIndex, Work work, Consumer<PreparedEntry> whenExecuted) {
         tasks.handOver(() -> {
-            toExecute = Optional.of(new Waiting(atIndex, work, whenExecuted));
+            leaderWork.add(atIndex, work, whenExecuted);
             executeIfDue();
         });
     }
@@ -282,18 +279,10 @@ public final class ApplyLane {
     }
 
     private void plan(CompletableFuture<Optional<MigrationPart>> planned) {
-        Migrations migrations = features.migrations();
-        try {
-            boolean isReady =
-                    !isEnding() && !isPaused && !installation.isWaiting() && trust.mayServe() && migrations.isDue();
-            planned.complete(isReady ? Optional.of(migrations.plan(position.index())) : Optional.empty());
-        } catch (Throwable t) {
-            // The state has not changed. If the leader halted for anything but its disk, each next one would.
-            replication
-                    .state()
-                    .feature(DiskState.class)
-                    .flatMap(DiskState::diskError)
-                    .ifPresentOrElse(error -> fail(new IOError(error)), () -> planned.completeExceptionally(t));
+        if (mayRead() && !isEnding()) {
+            leaderWork.plan(planned);
+        } else {
+            planned.complete(Optional.empty());
         }
         events.wake();
     }
@@ -448,26 +437,20 @@ public final class ApplyLane {
         return stopped || closing;
     }
 
+    private boolean mayRead() {
+        return !isPaused && !installation.isWaiting() && features.outcomes().mayShow(position.index());
+    }
+
     private void serveGranted() {
-        if (!isPaused && !installation.isWaiting() && features.outcomes().mayShow(position.index())) {
+        if (mayRead()) {
             queries.serveUpTo(position.index());
         }
     }
 
     private void executeIfDue() {
-        if (isEnding() || toExecute.isEmpty() || toExecute.get().atIndex() > position.index() || !trust.mayServe()) {
-            return;
+        if (leaderWork.isDue() && !isEnding() && trust.mayServe()) {
+            leaderWork.execute();
         }
-        Waiting waiting = toExecute.get();
-        toExecute = Optional.empty();
-        PreparedEntry prepared;
-        try {
-            prepared = applier.execute(waiting.work());
-        } catch (Throwable t) {
-            fail(t);
-            return;
-        }
-        waiting.whenExecuted().accept(prepared);
     }
 
     private void fail(Throwable cause) {
