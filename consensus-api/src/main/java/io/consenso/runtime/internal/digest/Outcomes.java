@@ -7,6 +7,7 @@ import io.consenso.Command;
 import io.consenso.Version;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.Format;
+import io.consenso.spi.LogView;
 import io.consenso.spi.MalformedFrameException;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ public final class Outcomes {
     private final Trust trust;
     private final Replay replay;
     private final Seals seals;
+    private final SealPreview preview;
     private CallDigest calls = new CallsInOrder(digest);
     private boolean hasSeals;
     private boolean hasBegun;
@@ -37,6 +39,7 @@ public final class Outcomes {
         this.replay = replay;
         trust = new Trust(!context.options().haltOnDivergence().orElse(true));
         seals = new Seals(context, trust, replay, mismatchChanged);
+        preview = new SealPreview(context.name(), digest, replay);
     }
 
     public RunningDigest digest() {
@@ -94,11 +97,12 @@ public final class Outcomes {
     public void raise(Version before, Version raised) {
         // Builds of the application may have given different replies while they were mixed.
         boolean isNewBuild = raised.application() > before.application();
-        if (Format.DIGESTS.isPartOf(raised) && (isNewBuild || !Format.DIGESTS.isPartOf(before))) {
+        isFirstEntry = !Format.DIGESTS.isPartOf(before);
+        // A seal must not cover the digest of version 3, in which the order of writes counts.
+        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
+        if (hasBegun || (Format.DIGESTS.isPartOf(raised) && (isNewBuild || isFirstEntry))) {
             digest.begin();
         }
-        isFirstEntry = !Format.DIGESTS.isPartOf(before);
-        hasBegun = Format.SEALS.isPartOf(raised) && (isNewBuild || !hasSeals);
         follow(raised);
     }
 
@@ -126,6 +130,18 @@ public final class Outcomes {
         }
     }
 
+    /** Compares the state with the seals in the rest of the stored log. Call it before {@link #mayShow}. */
+    public void lookAhead(long appliedIndex, LogView log) {
+        if (hasSeals && !trust.acceptsDifferences()) {
+            preview.follow(appliedIndex, log);
+        }
+    }
+
+    /** Returns whether queries and subscribers may see the state at this index. */
+    public boolean mayShow(long appliedIndex) {
+        return trust.mayServe() && !preview.refutes(appliedIndex);
+    }
+
     /**
      * Returns whether the state at this index may be captured. A seal in the rest of the stored log may refute it. A
      * requested snapshot waits only for committed entries, because a repair may need it before anything can commit. In
@@ -135,7 +151,12 @@ public final class Outcomes {
         boolean isReplaying = hasSeals
                 && index < replay.lastIndex()
                 && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
-        return !isReplaying && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
+        return !isReplaying && mayShow(index) && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
+    }
+
+    /** Returns whether a seal may still refute the state that the replica had at this index. */
+    public boolean awaitsSeal(long index) {
+        return !trust.acceptsDifferences() && seals.hasUnsealedUpTo(index);
     }
 
     /** Continues with the digest of a snapshot. */

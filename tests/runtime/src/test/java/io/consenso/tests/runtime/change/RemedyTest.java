@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dispute ends with the right state, also if members lag, restart or change their builds meanwhile. */
 class RemedyTest extends BuildsTest {
@@ -133,6 +136,44 @@ class RemedyTest extends BuildsTest {
         assertAllServe(101);
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWrongLeaderCanBeRebuiltFromTheLogWithItsSeals(boolean hasWitness) {
+        PeerId wrong = PeerId.of("n2");
+        if (hasWitness) {
+            disputeWithAWrongLeader();
+        } else {
+            begin(3);
+            upgrade(wrong, Build.ADDS_36, 1);
+            lead(wrong);
+            add(wrong, 100);
+            run(5_000);
+        }
+        useBuild(wrong, Build.FIRST, 1);
+        cluster.loseDisk(wrong);
+        run(5_000);
+        cluster.await(cluster.replaceStorage(cluster.leader().orElseThrow(), wrong), SOON);
+        check();
+        assertAllServe(101);
+
+        assertThat(cluster.peers()).allMatch(peer -> replica(peer).divergences().isEmpty());
+        restart(cluster.peers(), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
+    void aRecoveryEndsAnUndecidedCheck() {
+        beginWithWitness();
+        cluster.machine(cluster.peer(2)).hidden = 7;
+        check();
+        run(1_000);
+        cluster.peers().forEach(cluster::crash);
+        recover(cluster.peer(1));
+
+        runUntil(() -> health(cluster.peer(1)).isReady());
+    }
+
     private void disputeWithAWrongLeader() {
         beginWithWitness();
         upgrade(cluster.peer(2), Build.ADDS_36, 1);
@@ -193,6 +234,25 @@ class RemedyTest extends BuildsTest {
         assertAllServe(101);
 
         restart(cluster.peers(), Build.REJECTS, 1);
+        run(10_000);
+        assertThat(cluster.halted()).hasSize(3);
+    }
+
+    @Test
+    void theOrderOfWritesDoesNotCountInEntriesFromBeforeTheSeals() {
+        options.libraryVersion(3);
+        add(begin(3), 100);
+        options.libraryVersion(4);
+        restart(cluster.peers(), Build.FIRST, 1);
+        run(3_000);
+        add(cluster.peer(1), 100);
+        for (PeerId peer : cluster.peers()) {
+            run(1_000);
+            upgrade(peer, Build.SWAPS_WRITES, 1);
+        }
+        assertAllServe(201);
+
+        restart(cluster.peers(), Build.ADDS_36, 1);
         run(10_000);
         assertThat(cluster.halted()).hasSize(3);
     }
