@@ -23,11 +23,14 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class StateCapture {
     private static final Logger LOG = LoggerFactory.getLogger(StateCapture.class);
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final long PREPARATION_NANOS = Duration.ofMillis(250).toNanos();
 
     private final ReplicaContext context;
     private final Host host;
@@ -49,6 +53,7 @@ public final class StateCapture {
     private final SnapshotTrigger trigger;
     private final Events events;
     private final BooleanSupplier hasState;
+    private final LongPredicate awaitsSeal;
     private final Supplier<LogPosition> position;
     private final List<CompletableFuture<SnapshotMeta>> checkpoints = new ArrayList<>();
 
@@ -56,12 +61,17 @@ public final class StateCapture {
     private Optional<Membership> members = Optional.empty();
 
     private long timerAtNanos = Long.MAX_VALUE;
+    private OptionalLong preparedAtNanos = OptionalLong.empty();
 
     // The number of changes of the state in the snapshot that began last, and in the newest stored one.
     private long capturedChanges;
     private long storedChanges;
 
     private @Nullable LastSnapshot last;
+    private @Nullable Unwritten unwritten;
+
+    /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
+    private record Unwritten(long index, ReplicatedState.Snapshot state, Runnable write) {}
 
     /** Connects the captured states with the stored snapshots. */
     public interface Events {
@@ -96,7 +106,8 @@ public final class StateCapture {
             SnapshotTrigger trigger,
             Events events,
             Supplier<LogPosition> position,
-            BooleanSupplier hasState) {
+            BooleanSupplier hasState,
+            LongPredicate awaitsSeal) {
         this.context = context;
         host = context.node().host();
         callbacks = context.callbacks();
@@ -109,6 +120,7 @@ public final class StateCapture {
         this.events = events;
         this.position = position;
         this.hasState = hasState;
+        this.awaitsSeal = awaitsSeal;
     }
 
     void applied(Entry entry) {
@@ -154,7 +166,7 @@ public final class StateCapture {
         // If this build is stopped because it cannot read its log, the former one must apply that log again.
         boolean isSafe = hasState.getAsBoolean() && !applier.hasUnreadableLog();
         if (isUseful && isSafe && request.tryClaim() && trigger.begin(true, true, host.nanoTime())) {
-            capture(position.get());
+            capture(position.get(), true);
         }
         if (!trigger.isInProgress()) {
             request.end();
@@ -167,6 +179,11 @@ public final class StateCapture {
     }
 
     void captureIfDue() {
+        if (unwritten != null && hasState.getAsBoolean()) {
+            writeIfSealed(isRequested() || last != null || trigger.isOverdue());
+        } else {
+            discardUnwritten();
+        }
         if (last != null) {
             continueLast(last);
         } else if (hasState.getAsBoolean()) {
@@ -183,15 +200,27 @@ public final class StateCapture {
         boolean isServed = events.isSnapshotServed();
         boolean mustWait = asked ? events.isSnapshotFetched() : isServed;
         boolean isOverdue = trigger.isOverdue();
-        if ((!mustWait || isOverdue) && trigger.begin(asked, isServed, now)) {
+        if ((!mustWait || isOverdue) && isPrepared(now) && trigger.begin(asked, isServed, now)) {
             if (isServed && isOverdue) {
                 LOG.warn(
                         "{}: catchUpBytesMax of log were written before a peer caught up with its snapshot, so it "
                                 + "needs another one; if this repeats, raise catchUpBytesMax",
                         context.name());
             }
-            capture(position.get());
+            capture(position.get(), asked || isOverdue);
         }
+    }
+
+    /** Gives a state in files the time to prepare, because commands wait while it is captured. */
+    private boolean isPrepared(long now) {
+        if (preparedAtNanos.isEmpty()
+                && !trigger.isInProgress()
+                && live.isPresent()
+                && live.get().prepareCapture(applier.version())) {
+            preparedAtNanos = OptionalLong.of(now + PREPARATION_NANOS);
+            lane.after(PREPARATION_NANOS, this::captureIfDue);
+        }
+        return now >= preparedAtNanos.orElse(now);
     }
 
     /**
@@ -220,9 +249,10 @@ public final class StateCapture {
      * Captures the state. If that fails, for example because memory is low, the state is still valid, so the replica
      * continues.
      */
-    private void capture(LogPosition applied) {
+    private void capture(LogPosition applied, boolean isNeeded) {
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
+        preparedAtNanos = OptionalLong.empty();
         capturedChanges = changes();
         SnapshotHeader header;
         ReplicatedState.Snapshot state;
@@ -235,7 +265,34 @@ public final class StateCapture {
             waiting.forEach(future -> callbacks.fail(future, t));
             return;
         }
-        events.captured(applied, members(), trigger.kept(), header, state, waiting);
+        Membership group = members();
+        SnapshotTrigger.Kept kept = trigger.kept();
+        unwritten = new Unwritten(
+                applied.index(), state, () -> events.captured(applied, group, kept, header, state, waiting));
+        writeIfSealed(isNeeded);
+    }
+
+    /** A snapshot that is needed does not wait, because the seal needs a quorum and space in the log. */
+    private void writeIfSealed(boolean isNeeded) {
+        Unwritten next = unwritten;
+        if (next != null && (isNeeded || !awaitsSeal.test(next.index()))) {
+            unwritten = null;
+            next.write().run();
+        }
+    }
+
+    /** Gives up a captured state that waits for its seal. */
+    void discardUnwritten() {
+        Unwritten dropped = unwritten;
+        if (dropped != null) {
+            unwritten = null;
+            trigger.failed(host.nanoTime());
+            try {
+                dropped.state().release();
+            } catch (Exception e) {
+                LOG.warn("{}: a snapshot's release() threw", context.name(), e);
+            }
+        }
     }
 
     /** Records that the snapshot is durable, or that it has failed and must be taken again later. */
@@ -307,6 +364,7 @@ public final class StateCapture {
     }
 
     void refuseAll() {
+        discardUnwritten();
         checkpoints.forEach(future -> callbacks.fail(future, ReplicaContext.closedFault()));
         checkpoints.clear();
     }
