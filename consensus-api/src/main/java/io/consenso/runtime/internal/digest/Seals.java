@@ -40,11 +40,19 @@ public final class Seals {
     /** The last mismatch that no seal has shown. Apply lane only. */
     private @Nullable Mismatch suspicion;
 
+    /** The last entry up to which a seal or a snapshot confirms the outcomes. */
+    private long confirmedTo;
+
+    /** Whether the base comes from a snapshot, and no seal has followed. Peers may still wait for one. */
+    private boolean isBaseRestored;
+
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
-    /** The end of the log when the leader changed. Loop lane only. */
     private long inheritedTo;
+
+    /** The last entry that a warning has named as replayed without a seal. */
+    private long warnedTo;
 
     /** @param mismatchChanged called on the apply lane, without a lock */
     Seals(ReplicaContext context, Trust trust, Replay replay, Runnable mismatchChanged) {
@@ -82,6 +90,7 @@ public final class Seals {
         EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
         if (unsealed.isEmpty()) {
             base = begun;
+            confirmUnlessMismatched(index);
         } else if (!hasOutcome) {
             add(begun);
         }
@@ -93,6 +102,30 @@ public final class Seals {
         unsealedBytes = 0;
         base = EntryOutcome.withoutCalls(index, 0, digest);
         trust.setMismatch(null);
+        confirmedTo = index;
+        isBaseRestored = true;
+    }
+
+    /**
+     * Returns the last entry whose outcomes, and all earlier ones, a committed seal or a restored snapshot confirms.
+     *
+     * @param endedIndex the last entry that is applied to its end
+     */
+    public synchronized long sealedTo(long endedIndex) {
+        return unsealed.isEmpty() && confirmedTo >= base.index() ? endedIndex : confirmedTo;
+    }
+
+    /** Returns whether an outcome from before the start has no seal yet. The leader may still send one. */
+    synchronized boolean hasUnsealedReplay() {
+        EntryOutcome first = unsealed.peek();
+        return first != null && replay.covers(first.index(), first.timeMillis());
+    }
+
+    private void confirmUnlessMismatched(long index) {
+        isBaseRestored = false;
+        if (trust.mismatch() == null || trust.acceptsDifferences()) {
+            confirmedTo = Math.max(confirmedTo, index);
+        }
     }
 
     /** Begins a mismatch without a seal, which a crash may have prevented. A seal that follows decides. Apply lane. */
@@ -131,6 +164,7 @@ public final class Seals {
             } else if (digest == base.digest() && known != null && isEndedBy(known, index)) {
                 trust.setMismatch(null);
             }
+            confirmUnlessMismatched(index);
         }
         if (unsealed.isEmpty() && base.heapBytes() > 0) {
             base = EntryOutcome.withoutCalls(base.index(), base.timeMillis(), base.digest());
@@ -172,6 +206,11 @@ public final class Seals {
         unsealedBytes += bytes;
     }
 
+    /** Returns the end of the log when the leader changed. Entries up to there are of earlier leaders. Loop lane. */
+    public long inheritedTo() {
+        return inheritedTo;
+    }
+
     /** Returns whether this leader may seal. It must first have compared itself with the seals of earlier ones. Loop lane. */
     public boolean maySeal(long appliedIndex) {
         return appliedIndex >= inheritedTo && replay.hasCaughtUp().test(appliedIndex) && trust.maySeal();
@@ -181,6 +220,9 @@ public final class Seals {
     public synchronized Bytes take(long appliedIndex) {
         if (unsealed.isEmpty() || unsealed.getLast().index() <= takenTo || !maySeal(appliedIndex)) {
             return Bytes.EMPTY;
+        }
+        if (takenTo < inheritedTo) {
+            warnIfReplayed();
         }
         writer.begin(context.version().application());
         for (EntryOutcome outcome : unsealed) {
@@ -194,18 +236,43 @@ public final class Seals {
         return writer.end();
     }
 
+    /** The seals of earlier leaders are applied, so none covers the old outcomes that are left. */
+    private void warnIfReplayed() {
+        long first = unsealed.element().index();
+        long last = 0;
+        for (EntryOutcome outcome : unsealed) {
+            if (outcome.index() > inheritedTo || !replay.covers(outcome.index(), outcome.timeMillis())) {
+                break;
+            }
+            last = outcome.index();
+        }
+        if (last > warnedTo) {
+            warnedTo = last;
+            LOG.warn(
+                    "{}: the outcomes of {} were computed anew and could not be compared, because the log has no seal"
+                            + " for them. If the build has changed since they were logged, callers may have got other"
+                            + " replies, and the new outcomes hold; replyAfterSeal prevents that",
+                    context.name(),
+                    first == last ? "entry " + first : "the entries " + first + " to " + last);
+        }
+    }
+
     /**
      * Returns what a leader that has applied its whole log must still log, or nothing. That includes outcomes whose seal
      * was lost, and its digest if it has overruled the last seal. Loop lane.
+     *
+     * @param sealsSnapshot whether it also includes the digest of a restored snapshot, which may end before its seal
      */
-    public synchronized Bytes takeRest(long appliedIndex) {
+    public synchronized Bytes takeRest(long appliedIndex, boolean sealsSnapshot) {
         takenTo = 0;
         Bytes seal = take(appliedIndex);
         Mismatch overruled = trust.mismatch();
-        if (seal.isEmpty() && overruled != null && maySeal(appliedIndex)) {
+        boolean owesDigest = overruled != null || (sealsSnapshot && isBaseRestored);
+        if (seal.isEmpty() && owesDigest && maySeal(appliedIndex)) {
             writer.begin(context.version().application());
             // The entry of the mismatch may have had no outcome here.
-            writer.add(EntryOutcome.withoutCalls(Math.max(base.index(), overruled.index()), 0, base.digest()));
+            long index = overruled == null ? base.index() : Math.max(base.index(), overruled.index());
+            writer.add(EntryOutcome.withoutCalls(index, 0, base.digest()));
             seal = writer.end();
         }
         writer.release();
