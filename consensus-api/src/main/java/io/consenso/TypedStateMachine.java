@@ -75,7 +75,7 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         return schema.answer(query, this::answer);
     }
 
-    /** Stands in until a replica attaches its effects. Warns once, because a wrapper may have kept them away. */
+    /** Drops all effects until a replica attaches its own. Warns once, because a wrapper may have prevented that. */
     private final class NoEffects implements Effects {
         private boolean hasWarned;
 
