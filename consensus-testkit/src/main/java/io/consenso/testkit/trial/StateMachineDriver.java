@@ -91,9 +91,7 @@ public final class StateMachineDriver<C, Q, R, E> implements AutoCloseable {
     }
 
     /**
-     * Returns the answer to a query.
-     *
-     * @throws ConsensusException.Rejected if the state machine throws
+     * Returns the answer to a query. If the state machine throws, so does this method, with the same exception.
      */
     public R query(Q query) {
         return schema.replies().decode(replica.query(schema.queries().encode(query)));

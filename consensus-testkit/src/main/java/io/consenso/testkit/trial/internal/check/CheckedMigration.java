@@ -7,7 +7,7 @@ import io.consenso.MigratingState;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Runs each part of a migration as a step of {@link CheckedEffects}. */
+/** Runs each part of a migration inside a step that watches its effects. */
 record CheckedMigration(MigratingState state, Consumer<Runnable> step) implements MigratingState {
     @Override
     public Set<Integer> migrationVersions() {

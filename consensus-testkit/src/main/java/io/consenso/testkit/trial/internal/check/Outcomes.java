@@ -25,7 +25,10 @@ public final class Outcomes {
         public String describe(Call call) {
             List<String> lines = new ArrayList<>();
             call.command().ifPresent(command -> lines.add("applies " + decoding.command(command.payload())));
-            lines.addAll(call.outcome().describe(decoding));
+            List<String> outcome = call.outcome().describe(decoding);
+            boolean hasNoReply =
+                    call.command().isEmpty() && call.outcome().reply().isPresent();
+            lines.addAll(hasNoReply ? outcome.subList(1, outcome.size()) : outcome);
             return describe(lines);
         }
 

@@ -8,6 +8,7 @@ import io.consenso.Command;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
 import io.consenso.Effects;
+import io.consenso.MigratingState;
 import io.consenso.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,12 +32,13 @@ public final class RecordingMachine implements StateMachine {
     private @Nullable RecordedEffects effects;
     private Optional<Call> last = Optional.empty();
     private int version = 1;
+    private int parts;
 
     /** Receives the calls. */
     public interface Listener {
         void ended(Outcomes.Source source, Call call);
 
-        /** A version has taken effect with events or timers. A replica that restores a snapshot skips some or all. */
+        /** The first call of {@code versionRaised} for a version, or a part of a migration, has events or timers. */
         default void rose(Outcomes.Source source, Call call) {}
 
         /** The state machine is told a version. Returns whether it is the first one of its group. */
@@ -100,9 +102,7 @@ public final class RecordingMachine implements StateMachine {
     }
 
     private Bytes recorded(Supplier<Bytes> method, Function<Outcome, Call> call) {
-        if (effects != null) {
-            effects.clear();
-        }
+        clearEffects();
         Bytes reply;
         try {
             reply = method.get();
@@ -115,9 +115,6 @@ public final class RecordingMachine implements StateMachine {
     }
 
     private void ended(Call call) {
-        if (effects != null) {
-            effects.clear();
-        }
         last = Optional.of(call);
         listener.ended(source, call);
     }
@@ -125,9 +122,11 @@ public final class RecordingMachine implements StateMachine {
     @Override
     public void versionRaised(int raised) {
         version = raised;
-        // Later calls may come before a snapshot, which replaces the files that they find.
-        boolean mustSucceed =
-                listener.reaches(raised) || machine.feature(DiskState.class).isEmpty();
+        parts = 0;
+        // Later calls may come before a snapshot, which replaces the files that they find, and their effects.
+        boolean isFirst = listener.reaches(raised);
+        boolean mustSucceed = isFirst || machine.feature(DiskState.class).isEmpty();
+        clearEffects();
         try {
             machine.versionRaised(raised);
         } catch (Throwable t) {
@@ -136,11 +135,28 @@ public final class RecordingMachine implements StateMachine {
             }
             throw t;
         }
+        if (isFirst) {
+            rose("the rise to version " + raised);
+        }
+    }
+
+    private void applyPart(Runnable method) {
+        clearEffects();
+        method.run();
+        rose("part " + ++parts + " of the migration after version " + version);
+    }
+
+    private void rose(String place) {
         if (effects != null && effects.hasEventsOrTimers()) {
             Outcome all = effects.with(Bytes.EMPTY);
             Outcome unwritten = new Outcome(all.reply(), "", all.events(), all.timers(), Optional.empty());
+            listener.rose(source, new Call(place, Optional.empty(), unwritten));
+        }
+    }
+
+    private void clearEffects() {
+        if (effects != null) {
             effects.clear();
-            listener.rose(source, new Call("the rise to version " + raised, Optional.empty(), unwritten));
         }
     }
 
@@ -176,8 +192,12 @@ public final class RecordingMachine implements StateMachine {
 
     @Override
     public <T> Optional<T> feature(Class<T> type) {
-        return machine.feature(type)
-                .map(found -> type == EffectSource.class ? type.cast(recording((EffectSource) found)) : found);
+        return machine.feature(type).map(found -> {
+            if (type == MigratingState.class) {
+                return type.cast(new CheckedMigration((MigratingState) found, this::applyPart));
+            }
+            return type == EffectSource.class ? type.cast(recording((EffectSource) found)) : found;
+        });
     }
 
     private EffectSource recording(EffectSource inner) {

@@ -4,7 +4,6 @@ package io.consenso.testkit.trial.internal.driver;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
-import io.consenso.ConsensusException;
 import io.consenso.spi.Entry;
 import io.consenso.testkit.trial.internal.check.Call;
 import io.consenso.testkit.trial.internal.check.Outcome;
@@ -59,6 +58,8 @@ record Sample(
         List<StoredRow> rows = StoredRow.allOf(replica);
         commands.forEach(command -> outcome(() -> replica.propose(command.payload())));
         replica.jumpToLastTimer();
+        // Only a seal tells the writes after the snapshot.
+        replica.rest();
         return new Sample(
                 engine, replica.machine().version(), timeMillis, stored, before, answers, rows, since(before, replica));
     }
@@ -74,7 +75,7 @@ record Sample(
     static Outcome outcome(Supplier<Bytes> request) {
         try {
             return Outcome.of(request.get());
-        } catch (ConsensusException.Rejected e) {
+        } catch (RuntimeException e) {
             return Outcome.ofThrown(e.toString());
         }
     }

@@ -63,10 +63,11 @@ public record SampleCheck(
                 requireSameState(sample, replica);
             }
         });
-        step(
-                name,
-                "the log after its snapshot",
-                () -> start(sample, true, all, sample.after().calls()).close());
+        step(name, "the log after its snapshot", () -> {
+            try (SoleReplica replica = start(sample, true, all, sample.after().calls())) {
+                replica.awaitReady();
+            }
+        });
     }
 
     private Sample parse(String name, String text) {
@@ -109,7 +110,7 @@ public record SampleCheck(
             }
             replica.setClock(sample.timeMillis());
             replica.expect(RECORDED, expected);
-            replica.start();
+            replica.replay();
             requireAll(expected, replica.calls());
             return replica;
         } catch (Throwable t) {
@@ -129,6 +130,7 @@ public record SampleCheck(
 
     private void requireSameState(Sample sample, SoleReplica replica) {
         requireSameRows(sample.rows(), StoredRow.allOf(replica), replica);
+        replica.awaitReady();
         requireReadable(sample, replica, THIS_BUILD);
         if (build.version() > sample.version()) {
             String raised = THIS_BUILD + " at version " + build.version();

@@ -128,12 +128,18 @@ public final class SoleReplica implements AutoCloseable {
     /** Starts the replica. Closes this object if that fails. */
     public void start() {
         try {
-            node.start();
-            awaitStart();
+            replay();
+            awaitReady();
         } catch (Throwable t) {
             close();
             throw t;
         }
+    }
+
+    /** Starts the replica, but waits only until it has applied its log. It may still halt for a seal in that log. */
+    void replay() {
+        node.start();
+        awaitLog();
     }
 
     /** Takes a snapshot, and starts a new state machine from it. */
@@ -150,10 +156,21 @@ public final class SoleReplica implements AutoCloseable {
         name = nextName;
         node.kill();
         node.restart();
-        awaitStart();
+        awaitLog();
+        awaitReady();
     }
 
-    private void awaitStart() {
+    /** Waits until the replica has accepted the seals of its log, and has fired the timers of a new version. */
+    void awaitReady() {
+        await(
+                "become ready",
+                () -> cluster.replica(peer)
+                        .filter(replica -> replica.health().isReady())
+                        .isPresent());
+        fireDueTimers();
+    }
+
+    private void awaitLog() {
         long stored = node.storage().log(cluster.name()).lastIndex();
         await(
                 "reach version " + build.version(),
@@ -166,10 +183,14 @@ public final class SoleReplica implements AutoCloseable {
                         .isPresent());
     }
 
-    /** Lets the replica finish its work in the background, and takes a snapshot. */
-    void checkpoint() {
+    /** Lets the replica finish its work in the background, such as the seal of its last entry. */
+    void rest() {
         requireOpen();
         verdict.pass(Duration.ofSeconds(1));
+    }
+
+    void checkpoint() {
+        rest();
         await("take a snapshot", cluster.checkpoint(peer));
     }
 

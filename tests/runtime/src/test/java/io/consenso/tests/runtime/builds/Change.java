@@ -9,6 +9,9 @@ enum Change {
     /** Keeps cents in place of euros from version 2 on, and has a command for them. Words a rejection differently. */
     CENTS,
 
+    /** As {@link #CENTS}, but the rise of the version emits an event, cancels a timer and sets one that is due. */
+    BONUS,
+
     /** As {@link #CENTS}, but the conversion writes more than one call may. */
     LARGE_CONVERSION,
 
@@ -42,6 +45,15 @@ enum Change {
     /** A deposit that waits arrives later. */
     LATER_TIMER,
 
+    /** A deposit that has waited writes a further row in RocksDB. No reply shows it. */
+    TIMER_WRITES_MORE,
+
+    /** Each query throws an exception that is no rejection. */
+    FAILING_QUERY,
+
+    /** The state in the heap reads both formats of snapshots, but writes the new one before the version rises. */
+    EARLY_SNAPSHOT,
+
     /** The state in the heap reads another format of snapshots. */
     NEW_SNAPSHOT,
 
@@ -50,6 +62,7 @@ enum Change {
 
     boolean hasCents() {
         return this == CENTS
+                || this == BONUS
                 || this == LARGE_CONVERSION
                 || this == NO_CONVERSION
                 || this == UNREADABLE_CENTS

@@ -131,6 +131,40 @@ class ReleaseSamplesTest {
     }
 
     @Test
+    void anotherWriteOfTheLastTimerFails() {
+        ReleaseSamples samples = samples(directory, Protocol.RAFT, Home.ROCKSDB);
+        samples.record(
+                "1.0",
+                Wallets.SCHEMA,
+                Home.ROCKSDB.build(1, Change.NONE),
+                wallets -> wallets.propose(new Order(Verb.LATER, "ann", 4)));
+        assertThatThrownBy(() -> samples.verify(Home.ROCKSDB.build(1, Change.TIMER_WRITES_MORE)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("the log after its snapshot", "DEPOSIT ann 4", "was acknowledged with");
+    }
+
+    @Test
+    void aQueryThatThrowsFailsWithBothAnswers() {
+        assertThatThrownBy(() -> committed(Home.HEAP)
+                        .withChangedQueries(Wallets.SCHEMA, wallet -> true)
+                        .verify(Home.HEAP.build(1, Change.FAILING_QUERY)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("1.0.sample", "the query \"ann\"", "replies 200", "no index");
+    }
+
+    @Test
+    void theEffectsOfARiseAreRecordedAndChecked() {
+        ReleaseSamples samples = samples(directory, Protocol.RAFT, Home.HEAP);
+        samples.record("1.0", Wallets.SCHEMA, Home.HEAP.build(1, Change.NONE), ReleaseSamplesTest::script);
+        samples.verify(Home.HEAP.build(2, Change.BONUS));
+        samples.record("2.0", Wallets.SCHEMA, Home.HEAP.build(2, Change.BONUS), wallets -> {
+            wallets.propose(Wallets.deposit("ann", 1));
+        });
+        assertThatThrownBy(() -> samples.verify(Home.HEAP.build(2, Change.CENTS)))
+                .hasMessageContaining("2.0.sample, its log");
+    }
+
+    @Test
     void aRowThatCannotBeDecodedAfterTheConversionFails() {
         assertThatThrownBy(() -> committed(Home.ROCKSDB).verify(Home.ROCKSDB.build(2, Change.UNREADABLE_CENTS)))
                 .hasMessageContaining("this build at version 2 cannot decode a row");

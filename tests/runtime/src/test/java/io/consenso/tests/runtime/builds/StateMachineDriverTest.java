@@ -9,10 +9,12 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
+import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.raft.Raft;
 import io.consenso.storage.rocksdb.state.TableView;
+import io.consenso.testkit.trial.ApplicationBuild;
 import io.consenso.testkit.trial.StateMachineDriver;
 import io.consenso.tests.runtime.builds.Wallets.Home;
 import io.consenso.tests.runtime.builds.Wallets.Order;
@@ -20,7 +22,9 @@ import io.consenso.tests.runtime.builds.Wallets.Verb;
 import io.consenso.tests.runtime.fixture.Protocol;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,6 +86,42 @@ class StateMachineDriverTest {
             assertThat(second.events()).containsExactly("ann got 1", "ann got 2", "ann got 5", "ann got 4");
             assertThatThrownBy(() -> second.upgrade(Wallets.SCHEMA, home.build(1, Change.NONE)))
                     .hasMessageContaining("below version 2");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theRiseOfAVersionHasItsEffectsOnceAndItsDueTimerFires(Home home) {
+        try (var wallets = start(home)) {
+            wallets.propose(Wallets.deposit("ann", 1));
+            wallets.propose(new Order(Verb.LATER, "w0", 4));
+            wallets.upgrade(Wallets.SCHEMA, home.build(2, Change.BONUS));
+            List<String> events = List.of("ann got 1", "converted 1", "cancelled w0", "lucky got 1");
+            assertThat(wallets.events()).isEqualTo(events);
+            wallets.restart();
+            wallets.advance(DELAY);
+            assertThat(wallets.events()).isEqualTo(events);
+        }
+    }
+
+    @Test
+    void eachPartOfAMigrationHasItsEffects() {
+        try (var probe = StateMachineDriver.start(Raft.engine(), TEXT, ApplicationBuild.of(2, MigratingProbe::new))) {
+            probe.upgrade(TEXT, ApplicationBuild.of(2, MigratingProbe::new));
+            assertThat(probe.events())
+                    .hasSize(MigratingProbe.PARTS + 1)
+                    .startsWith("part 0")
+                    .containsOnlyOnce(Long.toString(probe.timeMillis()));
+        }
+    }
+
+    @Test
+    void aQueryThrowsTheExceptionOfTheStateMachine() {
+        try (var wallets =
+                StateMachineDriver.start(Raft.engine(), Wallets.SCHEMA, Home.HEAP.build(1, Change.FAILING_QUERY))) {
+            assertThatThrownBy(() -> wallets.query("ann"))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessage("no index");
         }
     }
 
@@ -184,8 +224,33 @@ class StateMachineDriverTest {
         assertThatThrownBy(() -> wallets.query("ann")).hasMessage("the driver is closed");
     }
 
+    /** Each part of its migration emits an event. The first one also sets a timer that is due. */
+    private static final class MigratingProbe extends Probe implements MigratingState {
+        static final int PARTS = 30;
+
+        private int parts;
+
+        @Override
+        public Set<Integer> migrationVersions() {
+            return Set.of(2);
+        }
+
+        @Override
+        public Part planPart(int version, int rowsMax) {
+            return new Part(Bytes.EMPTY, 1, PARTS - parts - 1L);
+        }
+
+        @Override
+        public void applyPart(int version, Bytes changes) {
+            if (parts == 0) {
+                effects().schedule("daily", 0, Bytes.ofUtf8("daily"));
+            }
+            effects().emit(Bytes.ofUtf8("part " + parts++));
+        }
+    }
+
     /** Shows what a command gets from its replica. */
-    private static final class Probe extends TypedStateMachine<String, Bytes, String, String> {
+    private static class Probe extends TypedStateMachine<String, Bytes, String, String> {
         static final long DAY_MILLIS = 86_400_000;
 
         Probe() {

@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
 import io.consenso.ConsensusException;
+import io.consenso.Effects;
 import io.consenso.Schema;
 import io.consenso.StateMachine;
 import io.consenso.TypedStateMachine;
@@ -116,6 +117,22 @@ final class Wallets {
         return count;
     }
 
+    private static void grantBonus(Effects effects, long wallets) {
+        effects.emit(Bytes.ofUtf8("converted " + wallets));
+        effects.schedule("bonus", 0, SCHEMA.commands().encode(deposit("lucky", 1)));
+        for (int i = 0; i < 3; i++) {
+            if (effects.cancel("w" + i)) {
+                effects.emit(Bytes.ofUtf8("cancelled w" + i));
+            }
+        }
+    }
+
+    private static void mayFailQuery(Change change) {
+        if (change == Change.FAILING_QUERY) {
+            throw new IllegalStateException("no index");
+        }
+    }
+
     static final class InRocks extends RocksStateMachine<Order, String, Long, String> {
         private final Change change;
         private final Table<String, Long> euros;
@@ -138,6 +155,9 @@ final class Wallets {
                 Table<String, Long> table = hasCents ? CENTS : euros;
                 long count = tables.get(COUNTS, "deposits").orElse(0L) + 1;
                 long sum = tables.get(table, wallet).orElse(0L) + (hasCents ? cents : cents / 100);
+                if (change == Change.TIMER_WRITES_MORE && context.command().session() == 0) {
+                    tables.put(COUNTS, "late", count);
+                }
                 if (change == Change.SWAPPED_PUTS) {
                     tables.put(COUNTS, "deposits", count);
                     tables.put(table, wallet, sum);
@@ -151,6 +171,7 @@ final class Wallets {
 
         @Override
         protected Long answer(String wallet, TableView view) {
+            mayFailQuery(change);
             return change.hasCents() && view.version() >= 2
                     ? view.get(CENTS, wallet).orElse(0L)
                     : 100 * view.get(euros, wallet).orElse(0L);
@@ -196,6 +217,9 @@ final class Wallets {
             if (!change.hasCents() || tables.version() >= 2 || change == Change.NO_CONVERSION) {
                 return;
             }
+            if (change == Change.BONUS) {
+                grantBonus(effects(), tables.scan(EUROS.all()).count());
+            }
             for (Map.Entry<String, Long> row : tables.scan(EUROS.all()).toList()) {
                 tables.put(CENTS, row.getKey(), 100 * row.getValue());
                 tables.delete(EUROS, row.getKey());
@@ -238,6 +262,7 @@ final class Wallets {
 
         @Override
         protected Long answer(String wallet) {
+            mayFailQuery(change);
             return centsPerUnit() * amounts.getOrDefault(wallet, 0L);
         }
 
@@ -245,15 +270,18 @@ final class Wallets {
         public void versionRaised(int raised) {
             if (change == Change.LARGE_CONVERSION) {
                 throw new IllegalStateException("too many wallets");
-            } else if (change == Change.CENTS && version < 2) {
+            } else if ((change == Change.CENTS || change == Change.BONUS) && version < 2) {
                 amounts.replaceAll((wallet, euros) -> 100 * euros);
+            }
+            if (change == Change.BONUS && version < 2) {
+                grantBonus(effects(), amounts.size());
             }
             version = raised;
         }
 
         @Override
         public Snapshot snapshot() {
-            StringBuilder text = new StringBuilder().append(count);
+            StringBuilder text = new StringBuilder(change == Change.EARLY_SNAPSHOT ? "#" : "").append(count);
             amounts.forEach((wallet, amount) ->
                     text.append(' ').append(wallet).append(' ').append(amount));
             return Bytes.ofUtf8(text.toString())::writeTo;
@@ -265,7 +293,8 @@ final class Wallets {
                 throw new IOException("unknown format");
             }
             String[] words = Bytes.readFrom(in).toUtf8().split(" ", -1);
-            count = change == Change.FORGETFUL_RESTORE ? 0 : Long.parseLong(words[0]);
+            String first = change == Change.EARLY_SNAPSHOT ? words[0].replace("#", "") : words[0];
+            count = change == Change.FORGETFUL_RESTORE ? 0 : Long.parseLong(first);
             amounts.clear();
             for (int i = 1; i < words.length; i += 2) {
                 amounts.put(words[i], Long.valueOf(words[i + 1]));
