@@ -75,7 +75,7 @@ final class FailureAnalysis<S extends ReplicatedState> {
         }
         text.append("fewest:  ").append(replay.line(seed, few)).append(end);
         text.append("         ").append(smallest.reason()).append(end);
-        text.append(few).append(end);
+        text.append(few.faults().isEmpty() ? "it fails without any fault" : few).append(end);
         picture.ifPresent(path -> text.append("picture: ").append(path).append(end));
         return text.toString();
     }

@@ -128,10 +128,12 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Creates a trial of a change of the application. The group starts with the old build. During the faults, the nodes
      * crash and restart with the new one, one by one or all at once. In some runs, they first go back, before the
-     * version rises. After the upgrade, all nodes crash and apply their logs again.
+     * version rises. The upgrade begins when the old build has applied 20 commands, so it may follow the faults. After
+     * the upgrade, all nodes crash and apply their logs again.
      *
      * <p>A run fails if the builds give different replies, events, timers or writes for the same command, or if {@code
-     * versionRaised} or {@code restore} throws. They may word a rejection differently, and answer a query differently.
+     * versionRaised} or {@code restore} throws. Each must restore the snapshots of the other one until the version
+     * rises. They may give a rejection another code and text, and answer a query differently.
      * The checks of {@link #always}, {@link #atEnd} and {@link #digest} run only on the new build.
      *
      * @throws IllegalArgumentException if the new build has a lower version
@@ -363,6 +365,7 @@ public final class Trial<S extends ReplicatedState> {
      *
      * @throws TrialFailure if a run fails; before that, unnecessary faults are removed in further runs, and the run is
      *     drawn
+     * @throws AssertionError if the old build of an upgrade accepts no command in any run
      */
     public TrialReport run(int seeds) {
         Replay replay = replay();
@@ -373,6 +376,10 @@ public final class Trial<S extends ReplicatedState> {
             report = report.plus(runSeed(seed, replay));
         }
         System.out.println("from seed " + first + " on: " + report.summary());
+        if (report.effects().getOrDefault(Run.OLD_BUILD_ACCEPTS, 1L) == 0) {
+            throw new AssertionError("the old build has accepted no command in " + report.runs()
+                    + " runs, so they prove nothing; set a workload with commands that it decodes and accepts");
+        }
         return report;
     }
 

@@ -8,6 +8,7 @@ import io.consenso.PeerId;
 import io.consenso.testkit.history.Model;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +26,9 @@ public final class AgreementCheck {
     private final Map<Long, Command> commands = new HashMap<>();
     private final Consumer<AssertionError> finding;
     private final boolean comparesReplies;
-    private final List<Rise> rises = new ArrayList<>();
+    private final Map<Notice, Integer> notices = new LinkedHashMap<>();
     private long latestMillis = Long.MIN_VALUE;
     private int version = 1;
-
-    /** A version that has taken effect after {@code place} commands. */
-    record Rise(int place, int version) {}
 
     /**
      * An applied command.
@@ -67,11 +65,11 @@ public final class AgreementCheck {
         this.comparesReplies = comparesReplies;
     }
 
-    /** A replica has learned a version after n commands. The first one has it from the log, not from a snapshot. */
-    void raised(int n, int to) {
-        if (to > version) {
-            version = to;
-            rises.add(new Rise(n, to));
+    /** A replica gets a notice after n commands. The first one has it from the log, not from a snapshot. */
+    void noticed(int n, Notice notice) {
+        notices.putIfAbsent(notice, n);
+        if (notice instanceof Notice.Rise rise) {
+            version = Math.max(version, rise.version());
         }
     }
 
@@ -80,8 +78,9 @@ public final class AgreementCheck {
         return version;
     }
 
-    List<Rise> rises() {
-        return rises;
+    /** Returns the notices in the order of the log, each with the number of commands before it. */
+    Map<Notice, Integer> notices() {
+        return notices;
     }
 
     /** A replica has applied its n-th command, counted from 0. */

@@ -24,17 +24,17 @@ import java.util.function.IntPredicate;
  */
 final class AppliedOrder<S> {
     private final Model<S> model;
-    private final IntPredicate raisesVersion;
+    private final IntPredicate takesNotice;
     private final AgreementCheck agreement;
     private final List<Operation> commands;
 
     /** The answered queries that have no position yet, in the order of their invocation. */
     private final Deque<Operation> queries = new ArrayDeque<>();
 
-    /** @param raisesVersion gives the model its next version before the command at this place, if any */
-    AppliedOrder(Model<S> model, IntPredicate raisesVersion, AgreementCheck agreement, List<Operation> operations) {
+    /** @param takesNotice gives the model its next {@link Notice} before the command at this place, if any */
+    AppliedOrder(Model<S> model, IntPredicate takesNotice, AgreementCheck agreement, List<Operation> operations) {
         this.model = model;
-        this.raisesVersion = raisesVersion;
+        this.takesNotice = takesNotice;
         this.agreement = agreement;
         commands = operations.stream()
                 .filter(operation -> operation.kind() == Kind.COMMAND && agreement.timesApplied(operation.id()) > 0)
@@ -69,10 +69,10 @@ final class AppliedOrder<S> {
         return placeQueriesBefore(Integer.MAX_VALUE, state, Long.MAX_VALUE);
     }
 
-    /** As {@link #placeQueries}, but also after each rise of the version before the command at this place. */
+    /** As {@link #placeQueries}, but also after each notice before the command at this place. */
     private Optional<Operation> placeQueriesBefore(int place, S state, long returnedFirst) {
         Optional<Operation> unplaced = placeQueries(state, returnedFirst);
-        while (raisesVersion.test(place)) {
+        while (takesNotice.test(place)) {
             unplaced = placeQueries(state, returnedFirst);
         }
         return unplaced;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the effects of one state machine to the {@link EffectsCheck}. It tags each event with its number in the feed, and
- * each timer with the step that has set it. A step is a command, the expiry of a session or the start of a history.
+ * each timer with the step that has set it. A step is a command, a part of a migration or a {@link Notice}.
  */
 final class CheckedEffects implements Effects {
     private static final int TIMERS_PER_STEP_BITS = 24;
@@ -93,6 +93,37 @@ final class CheckedEffects implements Effects {
         if (ofReplica != null) {
             check.step(peer, steps++, cause, List.copyOf(calls), hasThrown);
             events += hasThrown ? 0 : eventsOfStep;
+        }
+    }
+
+    /** Keeps the calls of the last step for the model. Returns false if another replica has done so. */
+    boolean keepCalls(Notice notice) {
+        return check.keepCalls(notice, List.copyOf(calls));
+    }
+
+    /**
+     * Ends {@code versionRaised}, which is a step only if it changes the timers or the feed. Only the first replica has
+     * certainly called it for the log. Others may be about to restore a snapshot, so their effects are not compared.
+     */
+    void endRise(Notice rise) {
+        boolean isFirst = keepCalls(rise);
+        if (calls.stream().noneMatch(EffectCall::isChange)) {
+            return;
+        }
+        if (isFirst) {
+            endStep(Optional.empty(), false);
+        } else {
+            steps++;
+            events += eventsOfStep;
+        }
+    }
+
+    /** Ends a {@code versionRaised} that has thrown. */
+    void failRise() {
+        if (calls.stream()
+                .anyMatch(call -> call instanceof EffectCall.Refused refused
+                        && refused.thrown() instanceof IllegalStateException)) {
+            check.refusedRise();
         }
     }
 

@@ -178,16 +178,35 @@ public final class CheckedMachine<S extends ReplicatedState> {
             }
             version = to;
             raised.accept(to);
-            agreement.raised(applied, to);
-            machine.versionRaised(to);
+            Notice rise = new Notice.Rise(to);
+            agreement.noticed(applied, rise);
+            effects.beginStep();
+            try {
+                machine.versionRaised(to);
+            } catch (RuntimeException e) {
+                effects.failRise();
+                throw e;
+            }
+            if (!disk.halts(machine)) {
+                effects.endRise(rise);
+            }
         }
 
         public void historyBegan(long timeMillis) {
-            step(() -> machine.historyBegan(timeMillis));
+            step(new Notice.HistoryStart(timeMillis), () -> machine.historyBegan(timeMillis));
         }
 
         public void sessionExpired(long session, long timeMillis) {
-            step(() -> machine.sessionExpired(session, timeMillis));
+            step(new Notice.Expiry(session, timeMillis), () -> machine.sessionExpired(session, timeMillis));
+        }
+
+        private void step(Notice notice, Runnable call) {
+            agreement.noticed(applied, notice);
+            try {
+                step(call);
+            } finally {
+                effects.keepCalls(notice);
+            }
         }
 
         private void step(Runnable call) {

@@ -7,6 +7,11 @@ import io.consenso.Effects;
 
 /** A call of {@link Effects} by a state machine, with its result. */
 sealed interface EffectCall {
+    /** Returns whether the call has changed the timers or the feed. */
+    default boolean isChange() {
+        return this instanceof Cancel cancel ? cancel.wasSet() : !(this instanceof Refused);
+    }
+
     /** An event was emitted. */
     record Emit(Bytes event) implements EffectCall {}
 

@@ -34,6 +34,7 @@ public final class EffectsCheck {
     private final boolean comparesCalls;
     private final List<List<EffectCall>> steps = new ArrayList<>();
     private final Map<Long, List<EffectCall>> callsOfOperations = new HashMap<>();
+    private final Map<Notice, List<EffectCall>> callsOfNotices = new HashMap<>();
     private final List<Bytes> events = new ArrayList<>();
     private final Map<Long, Timer> byTag = new HashMap<>();
     private final Map<String, Timer> byName = new HashMap<>();
@@ -43,6 +44,7 @@ public final class EffectsCheck {
     private long lastMillis;
     private long fired;
     private int firedInEntry;
+    private boolean hasRefusedRise;
 
     /** The earliest time of a timer that the last entry has set before its timers had fired. Later ones wait for it. */
     private long overtakingMillis = Long.MAX_VALUE;
@@ -59,7 +61,7 @@ public final class EffectsCheck {
         final EffectCall.Schedule call;
         final String key;
 
-        /** The entry that has set it; 0 for the expiry of a session, whose entry is unknown. */
+        /** The entry that has set it; 0 for a step without a cause, whose entry is unknown. */
         final long earliestEntry;
 
         long latestEntry = Long.MAX_VALUE;
@@ -113,7 +115,7 @@ public final class EffectsCheck {
         return timer.operation;
     }
 
-    /** A replica has taken its n-th step, counted from 0. The expiry of a session has no cause. */
+    /** A replica has taken its n-th step, counted from 0. Only a command has a cause. */
     void step(PeerId by, int n, Optional<Cause> cause, List<EffectCall> calls, boolean hasThrown) {
         if (n < steps.size()) {
             if (comparesCalls && !steps.get(n).equals(calls)) {
@@ -234,6 +236,24 @@ public final class EffectsCheck {
     /** Returns all events so far, in the order of the feed. */
     public List<Bytes> events() {
         return events;
+    }
+
+    /** Returns false if the calls of this notice are known already. */
+    boolean keepCalls(Notice notice, List<EffectCall> calls) {
+        return callsOfNotices.putIfAbsent(notice, calls) == null;
+    }
+
+    void refusedRise() {
+        hasRefusedRise = true;
+    }
+
+    /** Returns whether {@code versionRaised} has thrown after its replica allowed no effects, as older libraries do. */
+    public boolean hasRefusedRise() {
+        return hasRefusedRise;
+    }
+
+    List<EffectCall> callsOf(Notice notice) {
+        return callsOfNotices.getOrDefault(notice, List.of());
     }
 
     List<EffectCall> callsOf(long operation) {

@@ -36,11 +36,11 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
 
     /**
      * Uses the state machine itself as the model. Other orders are tried only with one that is cheap to copy. Such a
-     * copy knows no versions, so they must not matter.
+     * copy knows no versions and no expired sessions, so they must not matter.
      */
     public void requireLinearizable(Machines<?> machines, Optional<Rollout> rollout, EffectsCheck effects) {
         try (ReplayedMachine model = new ReplayedMachine(machines, rollout, agreement, effects)) {
-            Optional<Operation> unexplained = unexplained(model, model::raisesVersion);
+            Optional<Operation> unexplained = unexplained(model, model::takesNotice);
             if (unexplained.isEmpty()) {
                 return;
             }
@@ -57,7 +57,7 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
         Linearizability.check(history, copied).requireLinearizable();
     }
 
-    private <T> Optional<Operation> unexplained(Model<T> model, IntPredicate raisesVersion) {
+    private <T> Optional<Operation> unexplained(Model<T> model, IntPredicate takesNotice) {
         Map<String, List<Operation>> objects = new TreeMap<>();
         boolean isOne = history.operations().stream()
                 .anyMatch(operation -> operation.key().isEmpty());
@@ -67,7 +67,7 @@ public record HistoryCheck(History history, AgreementCheck agreement) {
         }
         for (List<Operation> operations : objects.values()) {
             Optional<Operation> unexplained =
-                    new AppliedOrder<>(model, raisesVersion, agreement, operations).unexplained();
+                    new AppliedOrder<>(model, takesNotice, agreement, operations).unexplained();
             if (unexplained.isPresent()) {
                 return unexplained;
             }

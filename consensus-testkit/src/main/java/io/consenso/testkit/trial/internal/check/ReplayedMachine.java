@@ -6,9 +6,11 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
+import io.consenso.DiskState;
 import io.consenso.Effects;
 import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
+import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.StateMachine;
 import io.consenso.testkit.history.History;
 import io.consenso.testkit.history.Model;
@@ -18,6 +20,10 @@ import io.consenso.testkit.simulation.TemporaryFiles;
 import io.consenso.testkit.trial.internal.environment.Build;
 import io.consenso.testkit.trial.internal.environment.Machines;
 import io.consenso.testkit.trial.internal.environment.Rollout;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,16 +39,18 @@ import java.util.function.Function;
  *
  * <p>In an upgrade, the new build is the model. The old one runs beside it until the version rises. It may answer a
  * query in another way, but each command must have the same outcome, also one that snapshots have kept from the other
- * build.
+ * build. From time to time, each restores a snapshot of the other one.
  */
 final class ReplayedMachine implements Model<Integer>, AutoCloseable {
+    private static final int COMMANDS_BEFORE_EXCHANGE = 8;
+
     private final Machines<?> machines;
     private final Optional<Rollout> rollout;
     private final AgreementCheck agreement;
     private final EffectsCheck effects;
     private final TemporaryFiles files = new TemporaryFiles();
     private final Deque<EffectCall> expected = new ArrayDeque<>();
-    private final Deque<AgreementCheck.Rise> rises = new ArrayDeque<>();
+    private final Deque<Map.Entry<Notice, Integer>> notices = new ArrayDeque<>();
 
     /** The last reply of the model to each operation that it does not explain. */
     private final Map<Long, Bytes> otherReplies = new HashMap<>();
@@ -52,6 +60,7 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
 
     private int commands;
     private long index;
+    private int version;
 
     private record Running(ReplicatedState state, Standalone driver, int versionMax) {}
 
@@ -75,10 +84,11 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
                     new RecordingMachine(rollout.get().next().machines().get(), "the new build alone", both),
                     Integer.MAX_VALUE);
         }
-        rises.clear();
-        rises.addAll(agreement.rises());
+        notices.clear();
+        notices.addAll(agreement.notices().entrySet());
         commands = 0;
         index = 0;
+        version = 1;
         return commands;
     }
 
@@ -88,31 +98,73 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         driver.open(files::newPath);
     }
 
-    /** Takes the next version that the group had before the command at this place. Returns false if there is none. */
-    boolean raisesVersion(int place) {
-        if (rises.isEmpty() || rises.getFirst().place() > place) {
+    /** Takes the next notice that the group had before the command at this place. Returns false if there is none. */
+    boolean takesNotice(int place) {
+        if (notices.isEmpty() || notices.getFirst().getValue() > place) {
             return false;
         }
-        AgreementCheck.Rise rise = rises.removeFirst();
-        for (Running each : List.copyOf(running)) {
-            if (rise.version() > each.versionMax()) {
-                running.remove(each);
-                each.driver().close();
-            } else {
-                raise(each, rise.version());
+        Notice notice = notices.removeFirst().getKey();
+        if (notice instanceof Notice.Rise rise) {
+            version = rise.version();
+            if (version > running.get(0).versionMax()) {
+                running.remove(0).driver().close();
             }
         }
+        running.forEach(each -> tell(each, notice));
         return true;
     }
 
-    private void raise(Running on, int version) {
+    private void tell(Running on, Notice notice) {
         expected.clear();
+        expected.addAll(effects.callsOf(notice));
         try {
-            on.driver().raise(version);
+            if (notice instanceof Notice.Rise rise) {
+                on.driver().raise(rise.version());
+            } else if (notice instanceof Notice.Expiry expiry) {
+                on.state().sessionExpired(expiry.session(), expiry.timeMillis());
+            } else if (notice instanceof Notice.HistoryStart start) {
+                on.state().historyBegan(start.timeMillis());
+            }
         } catch (RuntimeException e) {
             // The replicas have met the same exception, and have continued.
         }
         on.driver().entryApplied();
+    }
+
+    /**
+     * Lets each build restore a snapshot of the other one, after 8, 16, 32 and so on commands. Only some runs make the
+     * replicas do that.
+     */
+    private void mayExchangeSnapshots() {
+        boolean isDue = commands >= COMMANDS_BEFORE_EXCHANGE && Integer.bitCount(commands) == 1;
+        if (isDue && running.size() == 2 && running.stream().allMatch(this::writesStreams)) {
+            try {
+                Bytes ofOld = snapshot(running.get(0));
+                Bytes ofNew = snapshot(running.get(1));
+                running.get(0).state().restore(new ByteArrayInputStream(ofNew.toArray()));
+                running.get(1).state().restore(new ByteArrayInputStream(ofOld.toArray()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private boolean writesStreams(Running build) {
+        return build.state()
+                .feature(DiskState.class)
+                .map(disk -> version < disk.directoriesFrom())
+                .orElse(true);
+    }
+
+    private static Bytes snapshot(Running of) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Snapshot captured = of.state().snapshot();
+        try {
+            captured.writeTo(out);
+        } finally {
+            captured.release();
+        }
+        return Bytes.wrap(out.toByteArray());
     }
 
     @Override
@@ -129,7 +181,11 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         if (fitting.isEmpty()) {
             otherReplies.put(operation.id(), own);
         }
-        return Step.of(isCommand ? ++commands : state, fitting.orElse(own));
+        if (isCommand) {
+            commands++;
+            mayExchangeSnapshots();
+        }
+        return Step.of(commands, fitting.orElse(own));
     }
 
     /** A new build may word a rejection differently. */

@@ -70,6 +70,11 @@ public final class LibraryVersions {
                 .anyMatch(replica -> replica.status().version().library() > held);
     }
 
+    /** Returns whether the nodes start with an older version than the newest. */
+    public boolean startsOlder() {
+        return held < NEWEST;
+    }
+
     /** Returns the version that every group must reach after the faults. */
     public int expected() {
         return isUpgraded ? NEWEST : held;

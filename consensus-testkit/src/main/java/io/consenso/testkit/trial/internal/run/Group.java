@@ -186,6 +186,10 @@ final class Group<S extends ReplicatedState> {
         return divergences;
     }
 
+    boolean hasOldAccepted() {
+        return builds.hasOldAccepted();
+    }
+
     void checkAtEnd(PeerId peer) {
         builds.checkAtEnd(peer);
     }

@@ -182,13 +182,16 @@ final class GroupChecks<S extends ReplicatedState> {
     private void serves(String otherwise, Supplier<CompletableFuture<Bytes>> request) {
         long deadline = Math.max(simulation.now(), settledAt) + timeToCatchUp().toNanos();
         boolean isServed = false;
+        String lastFailure = "";
         while (!isServed) {
-            require(simulation.now() < deadline, otherwise);
+            require(simulation.now() < deadline, otherwise + lastFailure);
             var answer = request.get();
             verdict.passUntil(answer::isDone, timeouts(10));
             isServed = answer.handle((reply, failure) -> failure == null || isRejection(failure))
                     .getNow(false);
             if (!isServed) {
+                lastFailure = answer.handle((reply, failure) -> "; the last one fails with " + failure)
+                        .getNow("");
                 verdict.pass(timeouts(1).dividedBy(10));
             }
         }

@@ -29,6 +29,7 @@ final class GroupMachines<S extends ReplicatedState> {
     private final Map<String, Long> digests = new HashMap<>();
     private final Map<PeerId, S> states = new HashMap<>();
     private final Map<PeerId, RecordingMachine> recordings = new HashMap<>();
+    private boolean hasOldAccepted;
 
     /**
      * A new state machine.
@@ -98,6 +99,9 @@ final class GroupMachines<S extends ReplicatedState> {
             public void ended(Outcomes.Source source, Call call) {
                 if (!disk.hasFailed()) {
                     outcomes.add(source, call);
+                    hasOldAccepted |= build.equals("old")
+                            && call.command().isPresent()
+                            && call.outcome().reply().isPresent();
                 }
             }
 
@@ -130,6 +134,11 @@ final class GroupMachines<S extends ReplicatedState> {
                                 .contains("uses version " + rollout.next().version() + " of the application"));
         overtaken.ifPresent(rollout -> rollout.reached(rollout.next().version()));
         return overtaken.isPresent();
+    }
+
+    /** Returns whether the old build of an upgrade has applied a command without a rejection. */
+    boolean hasOldAccepted() {
+        return hasOldAccepted;
     }
 
     /** Returns lines that may explain why this member has halted. */

@@ -46,6 +46,9 @@ import java.util.stream.Stream;
  * requests, then the history is checked.
  */
 public final class Run<S extends ReplicatedState> implements AutoCloseable {
+    /** Counts the upgrades whose builds had something to compare. A run that ends early leaves this effect out. */
+    public static final String OLD_BUILD_ACCEPTS = "runs in which the old build accepts commands";
+
     /** An upper limit for the frames that the load can cause. */
     private static final long FRAMES_PER_SECOND = 2_000;
 
@@ -71,6 +74,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     private boolean joinsLate;
     private boolean grows;
     private boolean isStopped;
+    private boolean hasRecovered;
 
     public Run(TrialPlan<S> plan, long seed, Optional<FaultSchedule> given, Trace trace) {
         this.plan = plan;
@@ -153,10 +157,19 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         try {
             return live();
         } catch (RuntimeException | AssertionError e) {
+            if (needsNewerLibrary()) {
+                return report();
+            }
             Throwable cause = verdict.finding().isPresent() ? verdict.finding().get() : e;
             simulation.trace().failure(String.valueOf(cause.getMessage()));
             throw new FailedRun(schedule, withHints(cause));
         }
+    }
+
+    /** The run has drawn an older library, which an application with effects in {@code versionRaised} cannot use. */
+    private boolean needsNewerLibrary() {
+        return nodes.library().startsOlder()
+                && groups.stream().anyMatch(group -> group.group().effects().hasRefusedRise());
     }
 
     /** Adds the mistakes with files that may have caused a failure. */
@@ -185,6 +198,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         }
         if (outlastsFaults()) {
             recovers(feeds);
+            hasRecovered = true;
         }
         groups.forEach(GroupChecks::requireRightHistory);
         return report();
@@ -416,6 +430,12 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         effects.putAll(first.clients().effects());
         effects.putAll(faults().effects());
         nodes.rollout().ifPresent(rollout -> effects.putAll(rollout.effects()));
+        if (nodes.rollout().isPresent() && hasRecovered) {
+            effects.put(OLD_BUILD_ACCEPTS, first.group().hasOldAccepted() ? 1L : 0L);
+        }
+        if (needsNewerLibrary()) {
+            effects.put("runs that end because versionRaised needs a newer library", 1L);
+        }
         autopilot.ifPresent(checks -> effects.putAll(checks.effects()));
         for (Work what : Work.values()) {
             long times = cluster.nodes().stream()

@@ -15,6 +15,7 @@ import io.consenso.paxos.TestedPaxos;
 import io.consenso.raft.Raft;
 import io.consenso.raft.TestedRaft;
 import io.consenso.testkit.engine.TestedEngine;
+import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.trial.ApplicationBuild;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests {@link Trial#ofUpgrade}, and the versions in a trial of one build. */
 class UpgradeTrialTest {
     private static final int SEEDS = 3;
+    private static final String OLD_LIBRARY = "runs that end because versionRaised needs a newer library";
 
     @ParameterizedTest
     @EnumSource
@@ -112,6 +114,68 @@ class UpgradeTrialTest {
         assertThatThrownBy(
                         () -> upgrade(Home.ROCKSDB, 2, Change.STUCK_MIGRATION).runOnce(1))
                 .hasMessageContainingAll("does not reach version 2", "no rate");
+    }
+
+    @Test
+    void theEffectsOfARisePass() {
+        assertThat(passes(upgrade(Home.HEAP, 2, Change.BONUS), 1).effects()).doesNotContainKey(OLD_LIBRARY);
+    }
+
+    @Tag("long")
+    @Test
+    void aRunEndsIfItsOldLibraryRefusesTheEffectsOfARise() {
+        assertThat(upgrade(Home.HEAP, 2, Change.BONUS).runOnce(4).effects()).containsKey(OLD_LIBRARY);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void theEffectsOfARisePassInEveryTrial(Home home) {
+        assertThat(passes(upgrade(home, 2, Change.BONUS), 12).applied()).isPositive();
+        Trial<?> ofOneBuild = Trial.of(
+                Raft.engine(),
+                () -> home == Home.HEAP ? new Wallets.InHeap(Change.BONUS) : new Wallets.InRocks(Change.BONUS));
+        assertThat(passes(ofOneBuild.workload(requests()), 6).applied()).isPositive();
+    }
+
+    @Test
+    void theModelLearnsOfExpiredSessions() {
+        List<Long> expired = new ArrayList<>();
+        small(Trial.of(Raft.engine(), Expiring::new))
+                .atEnd("expiries", state -> expired.add(state.sessions))
+                .runOnce(4);
+        assertThat(expired).isNotEmpty().allMatch(sessions -> sessions > 0);
+    }
+
+    @Test
+    void aSnapshotThatTheOldBuildCannotRestoreFailsInEveryRun() {
+        alwaysFails(upgrade(Home.HEAP, 2, Change.EARLY_SNAPSHOT), "restore", "of the old build", "\"#");
+    }
+
+    @Test
+    void aTrialFailsIfTheOldBuildAcceptsNoCommand() {
+        Trial<?> withoutWorkload = small(Trial.ofUpgrade(
+                Raft.engine(), Home.HEAP.build(1, Change.NONE), Home.HEAP.build(1, Change.RENAMED_COMMAND)));
+        assertThatThrownBy(() -> withoutWorkload.run(1))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("the old build has accepted no command");
+    }
+
+    @Test
+    void aReportSaysThatAFailureNeedsNoFault() {
+        Trial<?> trial = upgrade(Home.HEAP, 2, Change.LARGE_CONVERSION)
+                .faultyFor(Duration.ofSeconds(1))
+                .schedule(FaultSchedule.parse(""));
+        assertThatThrownBy(() -> trial.run(1))
+                .hasMessageContaining("it fails without any fault")
+                .hasMessageNotContaining("nothing breaks");
+    }
+
+    @Tag("long")
+    @Test
+    void aReportShowsWhyAQueryFails() {
+        assertThatThrownBy(() -> upgrade(Home.HEAP, 1, Change.FAILING_QUERY).runOnce(1))
+                .hasMessageContainingAll("query", "no index");
     }
 
     @Test
@@ -369,6 +433,36 @@ class UpgradeTrialTest {
 
         @Override
         public void restore(InputStream in) {}
+    }
+
+    /** Replies with the number of sessions that have expired. */
+    private static final class Expiring implements StateMachine {
+        private long sessions;
+
+        @Override
+        public void sessionExpired(long session, long timeMillis) {
+            sessions++;
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            return Bytes.ofLong(sessions);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.ofLong(sessions);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return Bytes.ofLong(sessions)::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            sessions = Bytes.readFrom(in).toLong();
+        }
     }
 
     /** Counts in steps of its version, and shows the version in its answers. */
