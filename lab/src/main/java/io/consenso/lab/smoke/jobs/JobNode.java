@@ -55,6 +55,7 @@ public final class JobNode {
                     .options(ReplicaOptions.builder()
                             .version(version)
                             .servesClients(true)
+                            .requestTimeout(Duration.ofMinutes(5)) // for the scan of all rows
                             .snapshotEvery(Long.parseLong(args[4]), 128 << 20, Duration.ofHours(1))
                             .build())
                     .stateMachine(version == 1 ? new ReleasedJobQueue() : new JobQueue())
