@@ -121,12 +121,11 @@ public final class Outcomes {
 
     public void endEntry(long index, long timeMillis) {
         EntryOutcome outcome = recorder.endEntry(index, timeMillis);
-        if (outcome != null) {
-            seals.add(outcome);
-        }
         if (hasBegun) {
             hasBegun = false;
-            seals.begin(index, timeMillis, (int) digest.mark(), outcome != null);
+            seals.begin(index, timeMillis, (int) digest.mark(), outcome);
+        } else if (outcome != null) {
+            seals.add(outcome);
         }
     }
 

@@ -49,6 +49,9 @@ public final class Seals {
     /** The last entry that this leader has put into a seal. */
     private long takenTo;
 
+    /** The last entry in which the digest has begun anew. */
+    private long begunAt;
+
     private long inheritedTo;
 
     /** The last entry that a warning has named as replayed without a seal. */
@@ -84,14 +87,17 @@ public final class Seals {
         }
     }
 
-    /** Records that the digest has begun anew in an entry. That entry needs no seal, unless it has outcomes. */
-    synchronized void begin(long index, long timeMillis, int digest, boolean hasOutcome) {
+    /** Records that the digest has begun anew in an entry. That entry needs no seal, unless it has an outcome. */
+    synchronized void begin(long index, long timeMillis, int digest, @Nullable EntryOutcome outcome) {
         trust.digestBegan(index);
+        begunAt = index;
         EntryOutcome begun = EntryOutcome.withoutCalls(index, timeMillis, digest);
-        if (unsealed.isEmpty()) {
+        if (outcome != null) {
+            add(outcome);
+        } else if (unsealed.isEmpty()) {
             base = begun;
             confirmUnlessMismatched(index);
-        } else if (!hasOutcome) {
+        } else {
             add(begun);
         }
     }
@@ -220,6 +226,10 @@ public final class Seals {
     public synchronized Bytes take(long appliedIndex) {
         if (unsealed.isEmpty() || unsealed.getLast().index() <= takenTo || !maySeal(appliedIndex)) {
             return Bytes.EMPTY;
+        }
+        if (unsealed.element().index() < begunAt) {
+            // Their seal may be lost, and no later digest covers these outcomes.
+            takenTo = 0;
         }
         if (takenTo < inheritedTo) {
             warnIfReplayed();
