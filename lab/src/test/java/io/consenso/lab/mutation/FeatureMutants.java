@@ -228,9 +228,9 @@ final class FeatureMutants {
                                 "snapshot-before-late-seal",
                                 "A replayed outcome gets into no snapshot before its seal has arrived.",
                                 "Outcomes",
-                                "!isRequested && seals.hasUnsealedReplay()",
-                                "false")
-                        .foundBy("SealTest#aMemberThatReceivesTheSealAfterItsStartTakesNoSnapshotBeforeIt"),
+                                "&& !seals.hasUnsealedReplay()",
+                                "")
+                        .foundBy("SealTest#aPlannedStopTakesNoSnapshotOfAReplayedOutcomeWithoutASeal"),
                 mutant(
                                 "reply-before-seal",
                                 "With replyAfterSeal, a reply waits for the seal of its entry.",

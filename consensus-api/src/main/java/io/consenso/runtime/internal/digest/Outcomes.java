@@ -142,18 +142,15 @@ public final class Outcomes {
     }
 
     /**
-     * Returns whether the state at this index may be captured. A seal in the rest of the stored log may refute it. A
-     * requested snapshot waits only for committed entries, because a repair may need it before anything can commit. In
-     * a dispute, all others wait, because this may be the build that must go back.
+     * Returns whether the state at this index may be captured. Not during a replay, which ends with the seal of its last
+     * outcome, and not in a dispute, because this may be the build that must go back. A requested snapshot waits only
+     * for committed entries, because a repair may need it before anything can commit.
      */
     public boolean allowSnapshot(long index, long commitIndex, boolean isRequested) {
-        if (!isRequested && seals.hasUnsealedReplay()) {
-            return false;
-        }
-        boolean isReplaying = hasSeals
-                && index < replay.lastIndex()
-                && (index < commitIndex || (!isRequested && seals.hasUnsealed()));
-        return !isReplaying && mayShow(index) && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed());
+        boolean isReplaying = hasSeals && index < Math.min(commitIndex, replay.lastIndex());
+        return !isReplaying
+                && mayShow(index)
+                && (isRequested ? trust.mayTakeSnapshot() : trust.isUndisputed() && !seals.hasUnsealedReplay());
     }
 
     /** Returns whether a seal may still refute the state that the replica had at this index. */

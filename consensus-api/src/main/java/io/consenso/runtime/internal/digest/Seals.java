@@ -70,10 +70,6 @@ public final class Seals {
         return UNSEALED_BYTES_MAX - unsealedBytes;
     }
 
-    synchronized boolean hasUnsealed() {
-        return !unsealed.isEmpty();
-    }
-
     /** Returns whether an outcome up to this entry has no seal yet. */
     synchronized boolean hasUnsealedUpTo(long index) {
         return !unsealed.isEmpty() && unsealed.element().index() <= index;

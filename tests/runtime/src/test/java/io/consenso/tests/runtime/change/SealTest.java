@@ -174,6 +174,24 @@ class SealTest extends BuildsTest {
     }
 
     @Test
+    void aPlannedStopTakesNoSnapshotOfAReplayedOutcomeWithoutASeal() {
+        PeerId leader = begin(3);
+        PeerId late = others(leader).get(0);
+        add(leader, 100);
+        // The member starts again within the 50 ms before the seal.
+        run(2);
+        restart(List.of(late), Build.ADDS_36, 1);
+        runUntil(() -> cluster.machine(late).balance == 37);
+        simulation.network().isolate(late);
+        node(late).run(replica(late)::close);
+        run(3_000);
+        simulation.network().heal();
+
+        restart(List.of(late), Build.FIRST, 1);
+        assertAllServe(101);
+    }
+
+    @Test
     void twoReplaysDoNotOutvoteTheReplicaThatAgreesWithTheLog() {
         PeerId right = begin(3);
         add(right, 100);
