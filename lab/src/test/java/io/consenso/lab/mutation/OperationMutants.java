@@ -111,8 +111,8 @@ final class OperationMutants {
                                 "reply-before-the-status",
                                 "The status shows the entry of a command before its future completes.",
                                 "io/consenso/runtime/Answers.java",
-                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) { announce.accept(entry);",
-                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) {")
+                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) { isAhead = true; announce.accept(entry);",
+                                "if (waitingBytes >= Reply.HELD_BYTES_MAX) { isAhead = true;")
                         .foundBy("ReplicaReplyTest#largeRepliesAreDeliveredDuringTheirEntryAndImplyTheirState"),
                 new Mutant(
                         "remote-query-answered-locally",

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /**
  * Passes the replies of the applied commands to the callers that wait here, in order. Those to this replica's proposals
  * wait for the end of the entry, unless they are large. Callbacks run on the apply lane, so a slow one delays the next
- * replies instead of piling them up. Apply lane only.
+ * replies instead of piling them up. Apply lane only, except {@link #isAhead}.
  */
 final class Answers {
     private final Proposals proposals;
@@ -29,6 +29,7 @@ final class Answers {
     private final Runnable wake;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private long waitingBytes;
+    private volatile boolean isAhead;
 
     /** @param wake called when the loop lane has something to send */
     Answers(LocalRequests requests, ReplyGate gate, Runnable wake) {
@@ -55,8 +56,16 @@ final class Answers {
 
     /** Passes the rest of an entry's replies. The status must show the entry, because their callbacks may read it. */
     void endEntry(long index) {
+        if (isAhead) {
+            isAhead = false;
+        }
         deliver();
         gate.entryEnded(index);
+    }
+
+    /** Returns whether large replies have made the status show an entry whose outcome is not complete. Any thread. */
+    boolean isAhead() {
+        return isAhead;
     }
 
     /** Call it before a snapshot replaces the state. */
@@ -119,6 +128,7 @@ final class Answers {
             partBytes = 0;
             hasPassed = true;
             if (waitingBytes >= Reply.HELD_BYTES_MAX) {
+                isAhead = true;
                 announce.accept(entry);
                 deliver();
             }

@@ -196,6 +196,11 @@ final class Applier {
         answers.endEntry(entry.index());
     }
 
+    /** Returns whether an entry is announced, but not applied to its end. Any thread. */
+    boolean isAnnouncedEarly() {
+        return answers.isAhead();
+    }
+
     /** Returns whether a command from before the start could not be decoded. The former build may have applied it. */
     boolean hasUnreadableLog() {
         return calls.hasUnreadableLog();

@@ -183,6 +183,11 @@ public final class ApplyLane {
         return position.index();
     }
 
+    /** Returns whether this entry is applied to its end, so that its outcome is known. Any thread. */
+    public boolean hasFinished(long lastIndex) {
+        return position.index() >= lastIndex && !applier.isAnnouncedEarly();
+    }
+
     public ReplicationStyle replication() {
         return replication;
     }

@@ -42,7 +42,7 @@ final class IdleSeal implements Duty {
         if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos || (isAwaited && ordering.isDrained()))) {
             // An entry would outdate the part of a migration that is being planned.
             boolean isDone = !ordering.isHeld()
-                    && apply.appliedIndex() >= tail.lastIndex()
+                    && apply.hasFinished(tail.lastIndex())
                     && apply.features().outcomes().seals().maySeal(apply.appliedIndex())
                     && !ordering.proposeSeal(engine, isAwaited);
             dueAtNanos = isDone ? NEVER : nowNanos + WAIT_NANOS;

@@ -325,6 +325,24 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         assertThat(propose(only, "a")).isEqualTo(21);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEntryThatIsSlowAfterALargeReplyIsSealed(boolean hasOption) {
+        options.replyAfterSeal(hasOption);
+        PeerId only = begin(1, 1);
+        propose(only, "opens the session");
+        run(200);
+        onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(command.equals("slow") ? 200 : 0));
+        CompletableFuture<Bytes> first = send(only, "a");
+        List<CompletableFuture<Bytes>> replies = List.of(first, send(only, "large"), send(only, "slow"));
+        run(1_000);
+        assertThat(replies).allSatisfy(reply -> assertThat(reply).isCompleted());
+
+        differs = (peer, command) -> command.equals("slow");
+        restart(List.of(only));
+        runUntil(() -> cluster.isHalted(only));
+    }
+
     @Test
     void belowVersionFourRepliesGoAtOnceWithOneWarning() {
         options.libraryVersion(3);
