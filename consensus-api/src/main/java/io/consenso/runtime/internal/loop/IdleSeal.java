@@ -36,7 +36,11 @@ final class IdleSeal implements Duty {
         this.isAwaited = isAwaited;
     }
 
-    /** Call it before a poll, if this replica may propose. One that is about to stop does not wait. */
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /** Call it before a poll, if this replica may seal. One that is about to stop does not wait. */
     void proposeIfDue(Engine<?> engine, boolean isStopping, long nowNanos) {
         // An entry that is not in the log yet takes the outcomes along.
         if (dueAtNanos != NEVER && (isStopping || nowNanos >= dueAtNanos || (isAwaited && ordering.isDrained()))) {
@@ -50,8 +54,8 @@ final class IdleSeal implements Duty {
     }
 
     /** Follows a poll. */
-    void follow(boolean mayPropose, long nowNanos) {
-        if (!mayPropose || !Format.SEALS.isPartOf(apply.version())) {
+    void follow(boolean maySeal, long nowNanos) {
+        if (!maySeal || !Format.SEALS.isPartOf(apply.version())) {
             lastIndex = -1;
             dueAtNanos = NEVER;
         } else if (lastIndex != tail.lastIndex()) {

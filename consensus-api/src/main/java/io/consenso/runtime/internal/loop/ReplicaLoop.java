@@ -261,6 +261,8 @@ public final class ReplicaLoop<M> {
                 groupEntries.afterCommands(engine);
             }
             idleSeal.proposeIfDue(engine, !isSteady && operations.isResigning(), now);
+        } else if (maySeal(progress)) {
+            idleSeal.proposeIfDue(engine, false, now);
         } else if (progress.role() != Role.LEADER && (isSteady || !operations.isResigning())) {
             // A replica that stops could not receive the answers.
             forwarder.forward(progress.leader(), sender);
@@ -269,10 +271,17 @@ public final class ReplicaLoop<M> {
 
     /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
     private boolean mayPropose(Progress progress) {
-        return progress.role() == Role.LEADER
-                && progress.successor().isEmpty()
-                && (shortPath.isSteady() || operations.space().allowsCommands())
-                && !tail.isFullWith(0);
+        return mayAppend(progress)
+                && (shortPath.isSteady() || operations.space().allowsCommands());
+    }
+
+    /** A seal uses the reserve of the disks only if commands in progress need it to complete. */
+    private boolean maySeal(Progress progress) {
+        return idleSeal.isAwaited() ? mayAppend(progress) && !reserve.isFull() : mayPropose(progress);
+    }
+
+    private boolean mayAppend(Progress progress) {
+        return progress.role() == Role.LEADER && progress.successor().isEmpty() && !tail.isFullWith(0);
     }
 
     /** Polls the engine in the middle of an input. */
@@ -307,7 +316,7 @@ public final class ReplicaLoop<M> {
             operations.fetch(progress);
         }
         expireRequests(progress.leader(), now);
-        idleSeal.follow(mayPropose(progress), now);
+        idleSeal.follow(maySeal(progress), now);
         settle(progress, isFull, now);
         // The next run must show the change to all parts.
         shortPath.leaveUnless(isSame);

@@ -343,6 +343,19 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         runUntil(() -> cluster.isHalted(only));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false"})
+    void aCommandInProgressGetsItsSealFromTheReserveOfTheDisks(int size, boolean isRemote) {
+        PeerId leader = begin(size, 1);
+        Function<String, CompletableFuture<Bytes>> caller = isRemote ? openClient() : command -> send(leader, command);
+        cluster.await(caller.apply("opens the session"), SOON);
+        onApply = (peer, command) -> node(peer).takes(Duration.ofMillis(500));
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(true));
+
+        assertThat(cluster.await(caller.apply("a"), SOON).toLong()).isEqualTo(2);
+        assertThatThrownBy(() -> propose(leader, "b")).isInstanceOf(ConsensusException.NoSpace.class);
+    }
+
     @Test
     void belowVersionFourRepliesGoAtOnceWithOneWarning() {
         options.libraryVersion(3);
