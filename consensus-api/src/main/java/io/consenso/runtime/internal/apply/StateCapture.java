@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ public final class StateCapture {
     private static final Logger LOG = LoggerFactory.getLogger(StateCapture.class);
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long PREPARATION_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** A seal can stay out until the next command: if disks are full, or the leader has started from a snapshot. */
+    private static final long SEAL_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final ReplicaContext context;
     private final Host host;
@@ -69,6 +73,9 @@ public final class StateCapture {
 
     private @Nullable LastSnapshot last;
     private @Nullable Unwritten unwritten;
+
+    /** The entry whose seal has not come in time, or 0. Until it comes, only a needed snapshot begins. */
+    private long lateIndex;
 
     /** A captured state that waits for the seal of its entry. Once written, it would end the way back to a former build. */
     private record Unwritten(long index, ReplicatedState.Snapshot state, Runnable write) {}
@@ -186,7 +193,7 @@ public final class StateCapture {
         }
         if (last != null) {
             continueLast(last);
-        } else if (hasState.getAsBoolean()) {
+        } else if (hasState.getAsBoolean() && !isSealLate()) {
             long now = host.nanoTime();
             boolean asked = !checkpoints.isEmpty();
             if (asked || trigger.isDue(now)) {
@@ -194,6 +201,10 @@ public final class StateCapture {
             }
             armInterval();
         }
+    }
+
+    private boolean isSealLate() {
+        return lateIndex > 0 && awaitsSeal.test(lateIndex) && !isRequested() && !trigger.isOverdue();
     }
 
     private void captureUnlessServed(boolean asked, long now) {
@@ -223,10 +234,7 @@ public final class StateCapture {
         return now >= preparedAtNanos.orElse(now);
     }
 
-    /**
-     * Starts the timer for the next snapshot. The timer holds only a weak reference, so that it does not keep the state
-     * machine of a closed replica in memory.
-     */
+    /** Starts the timer for the next snapshot. */
     private void armInterval() {
         long now = host.nanoTime();
         boolean asked = !checkpoints.isEmpty();
@@ -235,12 +243,19 @@ public final class StateCapture {
             return;
         }
         timerAtNanos = now + left;
-        WeakReference<StateCapture> self = new WeakReference<>(this);
-        lane.after(left, () -> {
-            StateCapture live = self.get();
-            if (live != null) {
-                live.timerAtNanos = Long.MAX_VALUE;
-                live.captureIfDue();
+        after(left, self -> {
+            self.timerAtNanos = Long.MAX_VALUE;
+            self.captureIfDue();
+        });
+    }
+
+    /** The timer holds only a weak reference, so that it does not keep the state machine of a closed replica in memory. */
+    private void after(long delayNanos, Consumer<StateCapture> task) {
+        WeakReference<StateCapture> weak = new WeakReference<>(this);
+        lane.after(delayNanos, () -> {
+            StateCapture self = weak.get();
+            if (self != null) {
+                task.accept(self);
             }
         });
     }
@@ -253,6 +268,7 @@ public final class StateCapture {
         List<CompletableFuture<SnapshotMeta>> waiting = List.copyOf(checkpoints);
         checkpoints.clear();
         preparedAtNanos = OptionalLong.empty();
+        lateIndex = 0;
         capturedChanges = changes();
         SnapshotHeader header;
         ReplicatedState.Snapshot state;
@@ -270,6 +286,17 @@ public final class StateCapture {
         unwritten = new Unwritten(
                 applied.index(), state, () -> events.captured(applied, group, kept, header, state, waiting));
         writeIfSealed(isNeeded);
+        if (unwritten != null) {
+            long index = applied.index();
+            after(SEAL_WAIT_NANOS, self -> self.endWait(index));
+        }
+    }
+
+    private void endWait(long index) {
+        if (unwritten != null && unwritten.index() == index) {
+            lateIndex = index;
+            discardUnwritten();
+        }
     }
 
     /** A snapshot that is needed does not wait, because the seal needs a quorum and space in the log. */

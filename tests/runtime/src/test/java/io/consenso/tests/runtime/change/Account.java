@@ -34,6 +34,9 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
     /** Is in the snapshots and the checks, but in no outcome. */
     long hidden;
 
+    /** The snapshots that the runtime has not released. */
+    int openSnapshots;
+
     Account(Build build) {
         super(Codec.of(command -> command.getBytes(StandardCharsets.UTF_8), bytes -> decode(build, bytes)), Codec.LONG);
         this.build = build;
@@ -86,7 +89,7 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
     @Override
     public StateView view(long index) {
         Bytes answer = Bytes.ofLong(balance);
-        Snapshot all = snapshot();
+        Bytes all = encode();
         return new StateView() {
             @Override
             public Bytes query(Bytes query) {
@@ -103,7 +106,23 @@ final class Account extends SimpleStateMachine<String, Long> implements Viewable
 
     @Override
     public Snapshot snapshot() {
-        return Bytes.concat(List.of(Bytes.ofLong(balance), Bytes.ofLong(hidden)))::writeTo;
+        Bytes all = encode();
+        openSnapshots++;
+        return new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                all.writeTo(out);
+            }
+
+            @Override
+            public void release() {
+                openSnapshots--;
+            }
+        };
+    }
+
+    private Bytes encode() {
+        return Bytes.concat(List.of(Bytes.ofLong(balance), Bytes.ofLong(hidden)));
     }
 
     @Override

@@ -118,6 +118,31 @@ class UnsealedStateTest extends BuildsTest {
     }
 
     @Test
+    void aCapturedStateIsReleasedIfItsSealDoesNotCome() {
+        options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
+        PeerId leader = begin(3);
+        PeerId waiting = others(leader).get(0);
+        add(leader, 100);
+        run(2);
+        long index = cluster.status(waiting).appliedIndex();
+        // The others then start from snapshots, and have no outcome to seal.
+        simulation.network().isolate(waiting);
+        others(waiting).forEach(this::checkpoint);
+        restart(others(waiting), Build.FIRST, 1);
+        cluster.awaitLeader(SOON);
+        simulation.network().heal();
+        run(1_000);
+        assertThat(cluster.machine(waiting).openSnapshots).isOne();
+        run(45_000);
+
+        assertThat(cluster.machine(waiting).openSnapshots).isZero();
+        assertThat(cluster.status(waiting).snapshotIndex()).isLessThan(index);
+        add(waiting, 1);
+        run(200);
+        assertThat(cluster.status(waiting).snapshotIndex()).isGreaterThan(index);
+    }
+
+    @Test
     void aRequestedSnapshotDoesNotWaitForASealThatCannotCome() {
         options.snapshotEvery(1, 1 << 20, Duration.ofHours(1));
         PeerId leader = begin(3);
