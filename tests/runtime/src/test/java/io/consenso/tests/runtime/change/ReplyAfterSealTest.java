@@ -30,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -182,6 +183,86 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
         restart(cluster.peers());
         simulation.runUntil(() -> cluster.halted().size() == size, Duration.ofSeconds(8));
         return acknowledged;
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void underFaultsNoReplyIsLostRepeatedOrReplaced(int size) {
+        options.snapshotEvery(30, 1 << 20, Duration.ofSeconds(2)).trailingEntries(5);
+        for (int seed = 1; seed <= Seeds.share(20); seed++) {
+            TreeMap<Long, String> acknowledged = loadUnderFaults(size, seed);
+            assertThat(cluster.halted()).as("seed %d", seed).isEmpty();
+            cluster.peers().forEach(cluster::crash);
+            node(BuildsTest.REMOTE).crash();
+            mend();
+
+            String last = acknowledged.lastEntry().getValue();
+            differs = (peer, command) -> command.equals(last);
+            restart(cluster.peers());
+            run(5_000);
+            for (PeerId peer : cluster.peers()) {
+                if (cluster.replica(peer).orElseThrow().health().isReady()) {
+                    assertThat(cluster.machine(peer).numbered)
+                            .as("seed %d", seed)
+                            .containsAllEntriesOf(acknowledged);
+                }
+            }
+
+            differs = (peer, command) -> false;
+            restart(cluster.peers());
+            for (PeerId peer : cluster.peers()) {
+                propose(peer, "the last one of " + peer);
+                TreeMap<Long, String> numbered = cluster.machine(peer).numbered;
+                assertThat(numbered).as("seed %d", seed).containsAllEntriesOf(acknowledged);
+                assertThat(numbered.values()).as("seed %d", seed).doesNotHaveDuplicates();
+            }
+        }
+    }
+
+    /** Returns the acknowledged commands by their replies, at the moment of a reply. */
+    private TreeMap<Long, String> loadUnderFaults(int size, int seed) {
+        begin(size, seed);
+        RandomGenerator random = simulation.random("load");
+        Function<String, CompletableFuture<Bytes>> remote = openClient();
+        TreeMap<Long, String> acknowledged = new TreeMap<>();
+        int wanted = 50 + random.nextInt(200);
+        for (int i = 0; acknowledged.size() < wanted; i++) {
+            assertThat(i).as("commands without a reply, seed %d", seed).isLessThan(10_000);
+            PeerId peer = cluster.peers().get(random.nextInt(size));
+            String command = "c" + i;
+            if (node(peer).isUp() && cluster.replica(peer).isPresent()) {
+                var unused = (random.nextBoolean() ? remote.apply(command) : send(peer, command))
+                        .thenAccept(reply -> acknowledged.put(reply.toLong(), command));
+            }
+            Duration pause = Duration.ofNanos(random.nextInt(random.nextBoolean() ? 3_000_000 : 100_000_000));
+            if (!simulation.runUntil(() -> acknowledged.size() >= wanted, pause)) {
+                disturb(random.nextBoolean() ? cluster.leader().orElse(peer) : peer, random);
+            }
+        }
+        return acknowledged;
+    }
+
+    private void disturb(PeerId peer, RandomGenerator random) {
+        switch (random.nextInt(60)) {
+            case 0 -> cluster.crash(peer);
+            case 1 -> simulation.network().isolate(peer);
+            case 2 -> simulation.network().options(LinkOptions.hostile());
+            case 3 -> node(peer).disk().stall(Duration.ofMillis(300));
+            case 4 -> node(peer).disk().lowOnSpace(true);
+            case 5 -> node(peer).pause(Duration.ofMillis(1_500));
+            case 6, 7 -> {
+                mend();
+                cluster.peers().stream().filter(down -> !node(down).isUp()).forEach(cluster::restart);
+            }
+            default -> {}
+        }
+    }
+
+    private void mend() {
+        simulation.network().heal();
+        simulation.network().options(LinkOptions.reliable());
+        cluster.peers().forEach(peer -> node(peer).disk().lowOnSpace(false));
     }
 
     @ParameterizedTest
@@ -354,6 +435,30 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
 
         assertThat(cluster.await(caller.apply("a"), SOON).toLong()).isEqualTo(2);
         assertThatThrownBy(() -> propose(leader, "b")).isInstanceOf(ConsensusException.NoSpace.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupThatStartsFromSnapshotsLogsOneSealAndSleeps(boolean hasWitness) {
+        options.sleepAfter(Duration.ofSeconds(2));
+        prepare(3, 1);
+        if (hasWitness) {
+            cluster.witnesses(cluster.peer(3));
+        }
+        cluster.start();
+        run(5_000);
+        propose(cluster.peer(1), "a");
+        run(200);
+        cluster.peers().forEach(this::checkpoint);
+        long before = cluster.status(cluster.peer(1)).commitIndex();
+        restart(cluster.peers());
+        run(20_000);
+        long sent = simulation.network().sent();
+        run(20_000);
+
+        assertThat(cluster.halted()).isEmpty();
+        assertThat(cluster.status(cluster.peer(1)).commitIndex() - before).isBetween(1L, 2L);
+        assertThat(simulation.network().sent()).isEqualTo(sent);
     }
 
     @Test
