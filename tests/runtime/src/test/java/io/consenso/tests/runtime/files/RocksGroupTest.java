@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.files;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.RandomAccessFile;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
@@ -314,7 +315,12 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
     void aManifestThatIsDamagedBeforeItsCaptureIsNotStored() throws IOException {
         PeerId damaged = others(start(3, 1)).get(0);
         write(damaged, "a");
-        DirectoryTest.changeFirstByte(live(damaged, "MANIFEST-.*").get(0));
+        // The first byte is part of a checksum of random data, so it can have any value.
+        try (var manifest = new RandomAccessFile(live(damaged, "MANIFEST-.*").get(0).toFile(), "rw")) {
+            int first = manifest.read();
+            manifest.seek(0);
+            manifest.write(~first);
+        }
 
         CompletableFuture<?> taken = cluster.checkpoint(damaged);
         runUntil(taken::isDone);
