@@ -83,6 +83,8 @@ final class NativeSettings implements AutoCloseable {
         return options.setCreateIfMissing(isNew)
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)
+                // An atomic flush can return before all memtables are written, so a capture would lack rows.
+                .setAtomicFlush(false)
                 .setAvoidFlushDuringShutdown(true);
     }
 

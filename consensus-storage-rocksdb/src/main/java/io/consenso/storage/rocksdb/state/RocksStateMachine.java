@@ -119,7 +119,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         return 128 << 20;
     }
 
-    /** Changes the options of the database, at each {@link #open}. Do not keep the object. */
+    /** Changes the options of the database, at each {@link #open}. Do not keep the object. Atomic flushes stay off. */
     protected void tuneDatabase(DBOptions options) {}
 
     /**

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.DBOptions;
 
 class RocksStateMachineTest {
     @TempDir
@@ -56,6 +57,27 @@ class RocksStateMachineTest {
 
     private ScriptedMachine open(String name) throws IOException {
         return open(name, new ScriptedMachine(A, B));
+    }
+
+    @Test
+    void aCaptureHasEveryRowAlthoughTheApplicationAsksForAtomicFlushes() throws IOException {
+        ScriptedMachine machine = open("live", new ScriptedMachine(A, B) {
+            @Override
+            protected void tuneDatabase(DBOptions options) {
+                options.setAtomicFlush(true);
+            }
+        });
+        byte[] large = new byte[5 << 20];
+        new SplittableRandom(1).nextBytes(large);
+        for (String round : List.of("1", "2", "3")) {
+            machine.run(tables -> tables.put(A, "k", "early"));
+            machine.run(tables -> tables.put(B, Bytes.EMPTY, Bytes.wrap(large)));
+            assertThat(machine.prepareCapture()).isTrue();
+            machine.run(tables -> tables.put(A, "k", round));
+            machine.capture(directory.resolve(round));
+
+            assertThat(open(round).rows()).isEqualTo("k=" + round);
+        }
     }
 
     @Test
