@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All steps of a version read the tables of the earlier version, which commands and queries go on using. Their results
  * appear together, just before the version takes effect. A row that a command changes meanwhile is converted again.
  *
- * <p>The functions run only on the leader, and must depend only on their arguments. If one throws, the migration stops
- * until a corrected build leads. Rows that are already converted stay, unless that build names other tables in its steps.
+ * <p>The functions must depend only on their arguments. They run on the leader, and each replica tries them on a few
+ * rows when it opens its state. If one throws on the leader, the migration stops until a corrected build leads. Rows
+ * that are already converted stay, unless that build names other tables in its steps.
  */
 public final class MigrationStep {
     private final int version;
