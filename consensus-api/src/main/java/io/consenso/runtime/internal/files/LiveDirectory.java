@@ -187,8 +187,8 @@ public final class LiveDirectory {
     public boolean prepareCapture(Version group) {
         try {
             return group.application() >= state.directoriesFrom() && state.prepareCapture();
-        } catch (Exception | IOError e) {
-            LOG.warn("{}: the state's prepareCapture() threw", name, e);
+        } catch (Throwable t) {
+            LOG.warn("{}: the state's prepareCapture() threw", name, t);
             return false;
         }
     }

@@ -152,6 +152,21 @@ class DirectorySnapshotTest extends DirectoryTest {
     }
 
     @Test
+    void aPreparationThatRunsOutOfMemoryHaltsNothing() throws IOException {
+        PeerId only = start(1);
+        append(only, 1, 10);
+        hooks(only).prepares = true;
+        hooks(only).step = (call, path) -> {
+            if (call.equals("prepare")) {
+                throw new OutOfMemoryError("in a test");
+            }
+        };
+        compact(only);
+        append(only, 1, 10);
+        assertIntact();
+    }
+
+    @Test
     void linkedFilesDoNotDelayTheNextSnapshot() {
         options.largeSnapshotBytes(1_000);
         prepare(1);
