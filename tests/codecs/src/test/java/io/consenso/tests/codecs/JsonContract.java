@@ -270,6 +270,33 @@ abstract class JsonContract extends CodecContract {
         assertText(sample(Labels.class, empty), "{}");
     }
 
+    static final class Tagged {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        public final List<String> tags;
+
+        private final List<String> notes;
+
+        @JsonCreator
+        Tagged(@JsonProperty("tags") List<String> tags, @JsonProperty("notes") List<String> notes) {
+            this.tags = tags;
+            this.notes = notes;
+        }
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        public List<String> getNotes() {
+            return notes;
+        }
+    }
+
+    @Test
+    void anEmptyFieldOfAClassComesBackEmpty() {
+        Codec<Tagged> codec = codec(Tagged.class);
+        Tagged copy = codec.decode(codec.encode(new Tagged(List.of(), List.of())));
+
+        assertThat(copy.tags).isEmpty();
+        assertThat(copy.getNotes()).isEmpty();
+    }
+
     record Ranking(SortedSet<String> names, SortedMap<String, Long> scores, Queue<String> waiting) {}
 
     @Test
