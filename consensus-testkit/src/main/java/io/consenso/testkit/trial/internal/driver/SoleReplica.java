@@ -145,15 +145,20 @@ public final class SoleReplica implements AutoCloseable {
     /** Takes a snapshot, and starts a new state machine from it. */
     public void restart() {
         checkpoint();
-        restart(build, name);
+        killAndStart();
     }
 
-    /** Kills the process and starts this build, which applies the log after the last snapshot again. */
+    /** Seals the log as a planned stop does, and starts this build. That applies the log after the snapshot again. */
     public void restart(Build next, String nextName) {
         requireOpen();
         next.requireNotBelow(build);
+        rest();
         build = next;
         name = nextName;
+        killAndStart();
+    }
+
+    private void killAndStart() {
         node.kill();
         node.restart();
         awaitLog();

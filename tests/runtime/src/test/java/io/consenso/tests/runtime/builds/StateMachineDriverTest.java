@@ -104,6 +104,19 @@ class StateMachineDriverTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void theOldBuildReturnsAfterANewCommandWasRejected(Home home) {
+        try (var held =
+                StateMachineDriver.start(Raft.engine(), Wallets.schema(Change.CENTS), home.build(1, Change.CENTS))) {
+            held.propose(Wallets.deposit("ann", 1));
+            assertThatThrownBy(() -> held.propose(new Order(Verb.TIP, "ann", 5)))
+                    .hasMessage("tips need version 2");
+            var old = held.upgrade(Wallets.SCHEMA, home.build(1, Change.NONE));
+            assertThat(old.query("ann")).isEqualTo(100);
+        }
+    }
+
     @Test
     void eachPartOfAMigrationHasItsEffects() {
         try (var probe = StateMachineDriver.start(Raft.engine(), TEXT, ApplicationBuild.of(2, MigratingProbe::new))) {
