@@ -128,8 +128,9 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Creates a trial of a change of the application. The group starts with the old build. During the faults, the nodes
      * crash and restart with the new one, one by one or all at once. In some runs, they first go back, before the
-     * version rises. The upgrade begins when the old build has applied 20 commands, so it may follow the faults. After
-     * the upgrade, all nodes crash and apply their logs again.
+     * version rises. If the old build has not applied 20 commands after two thirds of the faults, the new one first
+     * declares the old version, and the upgrade is repeated after the faults. After the upgrade, all nodes crash and
+     * apply their logs again.
      *
      * <p>A run fails if the builds give different replies, events, timers or writes for the same command, or if {@code
      * versionRaised} or {@code restore} throws. Each must restore the snapshots of the other one until the version

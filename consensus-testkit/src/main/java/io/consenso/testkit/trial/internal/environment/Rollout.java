@@ -27,11 +27,15 @@ import java.util.random.RandomGenerator;
  * third one by one, and a third also go back with some nodes first.
  *
  * <p>The first step waits until the old build has applied some commands, because faults can keep a group from starting.
- * The run takes the steps that are left after the faults.
+ * After two thirds of the time, the steps begin anyway, but the new build is <em>held back</em>: it declares the old
+ * version. Such a run goes back after the faults, and takes all steps again. Any other run then takes those that are
+ * left.
  */
 public final class Rollout {
     /** How many commands the old build applies before the first step. */
-    public static final int OLD_COMMANDS = 20;
+    private static final int OLD_COMMANDS = 20;
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     private final Simulation simulation;
     private final Build old;
@@ -42,7 +46,11 @@ public final class Rollout {
     private final Map<String, Long> effects = new TreeMap<>();
     private List<? extends SimulatedCluster<?>> groups = List.of();
     private final Deque<Runnable> steps = new ArrayDeque<>();
+    private List<Runnable> allSteps = List.of();
+    private IntSupplier commands = () -> 0;
+    private int commandsBeforeReturn;
     private int nodes;
+    private boolean isHeldBack;
     private boolean isPaused;
     private boolean hasRisen;
     private long restarts;
@@ -68,6 +76,11 @@ public final class Rollout {
         return next;
     }
 
+    /** Returns the version that a process of the new build declares if it starts now. */
+    public int declaredVersion() {
+        return (isHeldBack ? old : next).version();
+    }
+
     public Machines<?> oldMachines() {
         return oldMachines;
     }
@@ -75,23 +88,39 @@ public final class Rollout {
     /**
      * Spreads the steps for the nodes of these groups over this time.
      *
-     * @param commands returns how many commands the group with the load has applied
+     * @param applied returns how many commands the group with the load has applied
      */
-    public void start(List<? extends SimulatedCluster<?>> all, Duration within, IntSupplier commands) {
+    public void start(List<? extends SimulatedCluster<?>> all, Duration within, IntSupplier applied) {
         groups = all;
+        commands = applied;
         List<SimulatedNode> order = new ArrayList<>(groups.get(0).nodes());
         nodes = order.size();
         for (int i = 1; i < nodes; i++) {
             Collections.swap(order, i, random.nextInt(i + 1));
         }
-        steps.addAll(drawSteps(order));
-        stepLater(within.dividedBy(Math.max(nodes, steps.size()) + 1L), commands);
+        allSteps = drawSteps(order);
+        steps.addAll(allSteps);
+        awaitCommands(within, within.dividedBy(3));
     }
 
-    private void stepLater(Duration mean, IntSupplier commands) {
+    private void awaitCommands(Duration left, Duration leftMin) {
+        if (missingCommands() > 0 && left.minus(LOOK_AGAIN).compareTo(leftMin) >= 0) {
+            simulation.after(LOOK_AGAIN, () -> awaitCommands(left.minus(LOOK_AGAIN), leftMin));
+        } else {
+            isHeldBack = missingCommands() > 0;
+            stepLater(left.dividedBy(Math.max(nodes, steps.size()) + 1L));
+        }
+    }
+
+    /** Returns how many more commands the old build must apply before the upgrade. */
+    public int missingCommands() {
+        return Math.max(0, commandsBeforeReturn + OLD_COMMANDS - commands.getAsInt());
+    }
+
+    private void stepLater(Duration mean) {
         simulation.after(Duration.ofNanos(1 + (long) (mean.toNanos() * (0.5 + random.nextDouble()))), () -> {
-            if (!isPaused && (commands.getAsInt() < OLD_COMMANDS || step())) {
-                stepLater(mean, commands);
+            if (!isPaused && step()) {
+                stepLater(mean);
             }
         });
     }
@@ -99,6 +128,24 @@ public final class Rollout {
     /** Leaves the remaining steps to the caller. */
     public void pause() {
         isPaused = true;
+        effects.put("runs that replace nodes during the faults", restarts > 0 ? 1L : 0L);
+    }
+
+    /** If the new build is held back, restarts its nodes with the old one, resets the steps, and returns true. */
+    public boolean returnIfHeldBack() {
+        if (!isHeldBack) {
+            return false;
+        }
+        List<SimulatedNode> returning = groups.get(0).nodes().stream()
+                .filter(node -> upgraded.contains(node.peer()))
+                .toList();
+        isHeldBack = false;
+        upgraded.clear();
+        steps.clear();
+        steps.addAll(allSteps);
+        commandsBeforeReturn = commands.getAsInt();
+        restart(returning, "old", "runs that first hold the new build back");
+        return true;
     }
 
     /** Takes the next step. Returns false if there is none. */
@@ -174,10 +221,10 @@ public final class Rollout {
         return hasRisen;
     }
 
-    /** Returns the requests of a group. The clients change to the new build together with the nodes. */
+    /** Returns the requests of a group. The clients change to the new build with the nodes, unless it is held back. */
     public Workload workload(Workload standard, IntSupplier versionOfGroup) {
         return (drawn, client) -> {
-            boolean isNew = drawn.nextInt(nodes) < upgraded.size();
+            boolean isNew = drawn.nextInt(nodes) < upgraded.size() && !isHeldBack;
             int version = versionOfGroup.getAsInt();
             if (isNew && sendsNewRequest(next, version, drawn)) {
                 return next.newRequests().orElseThrow().next(drawn, client);

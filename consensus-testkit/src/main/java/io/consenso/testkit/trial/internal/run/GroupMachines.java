@@ -49,7 +49,7 @@ final class GroupMachines<S extends ReplicatedState> {
     int version(PeerId peer, MemberSetup setup) {
         long behind = setup.kind() == MemberSetup.Kind.OLDER_BUILD ? setup.number() : 0;
         return nodes.rollout()
-                .map(rollout -> (startsOld(peer, setup) ? rollout.old() : rollout.next()).version())
+                .map(rollout -> startsOld(peer, setup) ? rollout.old().version() : rollout.declaredVersion())
                 .orElseGet(() -> VersionCheck.at(nodes.simulation().now(), behind));
     }
 

@@ -77,7 +77,11 @@ final class RecoveryChecks<S extends ReplicatedState> {
 
     /** Completes an upgrade. When the groups have the new version, all nodes crash and apply their logs again. */
     void servesAfterTheUpgrade(Rollout rollout) {
-        for (int i = first.group().agreement().size(); i < Rollout.OLD_COMMANDS; i++) {
+        awaitAllMembers();
+        if (rollout.returnIfHeldBack()) {
+            servesAfterRestarts();
+        }
+        for (int left = rollout.missingCommands(); left > 0; left--) {
             first.serves(cluster.peersWithData().get(0), false);
         }
         awaitAllMembers();

@@ -99,6 +99,31 @@ class UpgradeTrialTest {
     }
 
     @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void nodesAreReplacedDuringTheDefaultFaults(Protocol protocol) {
+        Trial<?> trial = Trial.ofUpgrade(
+                        protocol.engine(Protocol.ELECTION_TIMEOUT),
+                        Home.HEAP.build(1, Change.NONE),
+                        Home.HEAP.build(2, Change.CENTS))
+                .workload(requests());
+        assertThat(passes(trial, 8).effects()).containsEntry("runs that replace nodes during the faults", 8L);
+    }
+
+    @Tag("long")
+    @Test
+    void aGroupWithoutCommandsIsUpgradedDuringTheFaultsAndAgainAfterThem() {
+        FaultSchedule silence = FaultSchedule.parse("0s isolate n1 8s; 0s isolate n2 8s");
+        assertThat(upgrade(Home.HEAP, 2, Change.CENTS)
+                        .schedule(silence)
+                        .runOnce(1)
+                        .effects())
+                .containsEntry("runs that replace nodes during the faults", 1L)
+                .containsEntry("runs in which the old build accepts commands", 1L);
+        alwaysFails(upgrade(Home.HEAP, 2, Change.RENAMED_COMMAND).schedule(silence), "different outcomes");
+    }
+
+    @Tag("long")
     @Test
     void aMoveFromTheHeapToRocksDbPasses() {
         Trial<?> trial = small(Trial.ofUpgrade(
