@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyOptions;
@@ -468,6 +469,7 @@ class MigrationStepTest {
     }
 
     @Test
+    @Tag("long")
     void anyBytesAreAPartOrAClearError() throws Exception {
         ScriptedMachine leader = withThreeRows(STEPS);
         Bytes first = leader.migrating().planPart(2, 2).changes();

@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class ReleaseSamplesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void everyRecordedReleaseIsChecked(Home home) {
         ReleaseSamples samples = samples(directory.resolve("new"), Protocol.PAXOS, home);
         samples.record("1.0", Wallets.SCHEMA, home.build(1, Change.NONE), ReleaseSamplesTest::script);

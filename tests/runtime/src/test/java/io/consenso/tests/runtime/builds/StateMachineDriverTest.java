@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -222,6 +223,7 @@ class StateMachineDriverTest {
     }
 
     @Test
+    @Tag("long")
     void timersWithoutEndFail() {
         try (var probe = StateMachineDriver.start(Raft.engine(), TEXT, Probe::new)) {
             assertThatThrownBy(() -> probe.propose("at once"))

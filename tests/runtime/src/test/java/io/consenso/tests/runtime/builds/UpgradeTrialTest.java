@@ -44,6 +44,7 @@ class UpgradeTrialTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void theModelOfOneBuildLearnsTheVersions(Protocol protocol) {
         Trial<Stepping> trial = small(Trial.of(protocol.engine(Protocol.ELECTION_TIMEOUT), () -> new Stepping(false)))
                 .workload(UpgradeTrialTest::countOrRead)
@@ -62,6 +63,7 @@ class UpgradeTrialTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aCorrectVersionInTheHeapPasses(Protocol protocol) {
         assertThat(passes(toCents(protocol, Home.HEAP), 8).effects())
                 .containsKeys(
@@ -133,6 +135,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aMigrationPassesUnlessItsStepThrows() {
         assertThat(passes(upgrade(Home.ROCKSDB, 2, Change.MIGRATION), SEEDS).applied())
                 .isPositive();
@@ -164,6 +167,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void theModelLearnsOfExpiredSessions() {
         List<Long> expired = new ArrayList<>();
         small(Trial.of(Raft.engine(), Expiring::new))
@@ -173,6 +177,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aSnapshotThatTheOldBuildCannotRestoreFailsInEveryRun() {
         alwaysFails(upgrade(Home.HEAP, 2, Change.EARLY_SNAPSHOT), "restore", "of the old build", "\"#");
     }
@@ -204,6 +209,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aMigrationMayLogMoreThanTheCommands() {
         assertThat(passes(bulkyMigration(), 1).applied()).isPositive();
     }
@@ -275,6 +281,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aDigestThatDiffersInTheNewBuildFails() {
         List<StateMachine> seen = new ArrayList<>();
         alwaysFails(
@@ -298,6 +305,7 @@ class UpgradeTrialTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aConversionThatThrowsFails(Home home) {
         alwaysFails(
                 upgrade(home, 2, Change.LARGE_CONVERSION),
@@ -318,6 +326,7 @@ class UpgradeTrialTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void anExceptionForOldInputFails(Home home) {
         alwaysFails(upgrade(home, 1, Change.BAD_JSON), "applies Order[", "the new build on n", "throws", "no JSON: w");
     }
@@ -346,6 +355,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void effectsInAnotherOrderPass() {
         Trial<?> trial = small(Trial.ofUpgrade(
                         Raft.engine(),
@@ -356,6 +366,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void swappedPutsPass() {
         assertThat(passes(upgrade(Home.ROCKSDB, 1, Change.SWAPPED_PUTS), SEEDS).effects())
                 .containsKey("upgrades of one node");

@@ -5,7 +5,6 @@ package io.consenso.tests.runtime.files;
 import static io.consenso.runtime.internal.wire.Envelope.Kind.SNAPSHOT_CHUNK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.RandomAccessFile;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.CommandContext;
@@ -32,6 +31,7 @@ import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -316,7 +316,8 @@ class RocksGroupTest extends ClusterTest<RocksGroupTest.Diary> {
         PeerId damaged = others(start(3, 1)).get(0);
         write(damaged, "a");
         // The first byte is part of a checksum of random data, so it can have any value.
-        try (var manifest = new RandomAccessFile(live(damaged, "MANIFEST-.*").get(0).toFile(), "rw")) {
+        try (var manifest =
+                new RandomAccessFile(live(damaged, "MANIFEST-.*").get(0).toFile(), "rw")) {
             int first = manifest.read();
             manifest.seek(0);
             manifest.write(~first);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests groups in which n1 and n2 have the data and n3 is a witness. */
@@ -114,6 +115,7 @@ class ReplicaWitnessTest extends ReplicaTest {
 
     /** The others delete each entry before the witness could answer their offer of a snapshot. */
     @Test
+    @Tag("long")
     void aWitnessCatchesUpUnderLoadWhileTheOthersKeepNoLog() {
         options.snapshotEvery(1, 1 << 20, Duration.ofHours(1)).trailingEntries(0);
         PeerId leader = startWithWitness(4, 1, N4);

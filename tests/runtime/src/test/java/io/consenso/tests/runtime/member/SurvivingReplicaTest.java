@@ -34,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that one replica continues a group whose majority is lost. */
@@ -182,6 +183,7 @@ class SurvivingReplicaTest extends ReplicaTest {
 
     /** Here the operator was wrong: the other members were not lost, and continue the old group. */
     @Test
+    @Tag("long")
     void formerMembersThatReturnDoNotMixWithTheNewGroup() {
         for (long seed = 1; seed <= 20; seed++) {
             stopAfterCommands(4, seed);
@@ -392,6 +394,7 @@ class SurvivingReplicaTest extends ReplicaTest {
 
     /** The last entry of the survivor may be any step of a change. */
     @Test
+    @Tag("long")
     void aGroupIsContinuedDuringAChangeOfItsMembers() {
         List<Integer> sizes = new ArrayList<>();
         for (long seed = 1; seed <= 40; seed++) {
