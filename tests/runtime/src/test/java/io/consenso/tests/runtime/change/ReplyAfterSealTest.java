@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -110,7 +111,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     @CsvSource({"1, false", "1, true", "3, false", "3, true"})
     void aBuildThatDiffersOnlyInTheLastAcknowledgedCommandAlwaysStops(int size, boolean isRemote) {
         for (int seed = 1; seed <= Seeds.share(19); seed++) {
-            TreeMap<Long, String> acknowledged = crashUnderLoadAndChangeTheBuild(size, isRemote, seed);
+            NavigableMap<Long, String> acknowledged = crashUnderLoadAndChangeTheBuild(size, isRemote, seed);
             assertThat(cluster.halted())
                     .as("seed %d", seed)
                     .hasSize(size)
@@ -150,7 +151,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     }
 
     /** Returns the acknowledged commands by their replies. The new build differs only in the last one. */
-    private TreeMap<Long, String> crashUnderLoadAndChangeTheBuild(int size, boolean isRemote, int seed) {
+    private NavigableMap<Long, String> crashUnderLoadAndChangeTheBuild(int size, boolean isRemote, int seed) {
         begin(size, seed);
         RandomGenerator random = simulation.random("load");
         Function<String, CompletableFuture<Bytes>> caller =
@@ -159,7 +160,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             // Remote clients then repeat commands, and get their replies from the session.
             simulation.network().options(LinkOptions.hostile().withLoss(0.1).withDuplication(0.2));
         }
-        TreeMap<Long, String> acknowledged = new TreeMap<>();
+        NavigableMap<Long, String> acknowledged = new TreeMap<>();
         int wanted = 1 + random.nextInt(20);
         for (int i = 0; acknowledged.size() < wanted; i++) {
             assertThat(i).as("commands without a reply").isLessThan(10_000);
@@ -191,7 +192,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     void underFaultsNoReplyIsLostRepeatedOrReplaced(int size) {
         options.snapshotEvery(30, 1 << 20, Duration.ofSeconds(2)).trailingEntries(5);
         for (int seed = 1; seed <= Seeds.share(20); seed++) {
-            TreeMap<Long, String> acknowledged = loadUnderFaults(size, seed);
+            NavigableMap<Long, String> acknowledged = loadUnderFaults(size, seed);
             assertThat(cluster.halted()).as("seed %d", seed).isEmpty();
             cluster.peers().forEach(cluster::crash);
             node(BuildsTest.REMOTE).crash();
@@ -213,7 +214,7 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
             restart(cluster.peers());
             for (PeerId peer : cluster.peers()) {
                 propose(peer, "the last one of " + peer);
-                TreeMap<Long, String> numbered = cluster.machine(peer).numbered;
+                NavigableMap<Long, String> numbered = cluster.machine(peer).numbered;
                 assertThat(numbered).as("seed %d", seed).containsAllEntriesOf(acknowledged);
                 assertThat(numbered.values()).as("seed %d", seed).doesNotHaveDuplicates();
             }
@@ -221,11 +222,11 @@ class ReplyAfterSealTest extends ClusterTest<ReplyAfterSealTest.Numbering> {
     }
 
     /** Returns the acknowledged commands by their replies, at the moment of a reply. */
-    private TreeMap<Long, String> loadUnderFaults(int size, int seed) {
+    private NavigableMap<Long, String> loadUnderFaults(int size, int seed) {
         begin(size, seed);
         RandomGenerator random = simulation.random("load");
         Function<String, CompletableFuture<Bytes>> remote = openClient();
-        TreeMap<Long, String> acknowledged = new TreeMap<>();
+        NavigableMap<Long, String> acknowledged = new TreeMap<>();
         int wanted = 50 + random.nextInt(200);
         for (int i = 0; acknowledged.size() < wanted; i++) {
             assertThat(i).as("commands without a reply, seed %d", seed).isLessThan(10_000);
