@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -245,17 +248,33 @@ class AddedPeersTest {
             Recorder ofA = new Recorder();
             NettyTransport a = cluster.start(A, AddedPeersTest::hasty);
             a.subscribe("g", ofA);
-            Await.sure("one connection", () -> a.sockets() == 1 && b.sockets() == 1 && a.isConnected(B));
-            Await.sure("on both sides", () -> b.isConnected(A));
+            IntSupplier disconnects = () -> ofA.disconnects.size() + ofB.disconnects.size();
+            int before = disconnects.getAsInt();
             ofB.frames.clear();
-            for (int i = 0; i < 20; i++) {
-                a.send("g", B, Frame.of(Bytes.ofLong(i)));
-                b.send("g", A, Frame.of(Bytes.ofLong(i)));
+            List<Bytes> first = sendOnOneConnection(a, b, 0);
+            BooleanSupplier haveArrived = () -> ofA.frames.equals(first) && ofB.frames.equals(first);
+            Await.sure(
+                    "all frames or a disconnect", () -> haveArrived.getAsBoolean() || disconnects.getAsInt() > before);
+            if (!haveArrived.getAsBoolean()) {
+                // The connection of a has replaced that of b, perhaps after the sending. That happens only once.
+                List<Bytes> second = sendOnOneConnection(a, b, first.size());
+                Await.sure("all frames", () -> ofA.frames.containsAll(second) && ofB.frames.containsAll(second));
             }
-            Await.sure("all frames", () -> ofA.frames.size() == 20 && ofB.frames.size() == 20);
             a.close();
             Await.sure("disconnected", () -> !b.isConnected(A));
         }
+    }
+
+    private static List<Bytes> sendOnOneConnection(NettyTransport a, NettyTransport b, int from) {
+        Await.sure("one connection", () -> a.sockets() == 1 && b.sockets() == 1 && a.isConnected(B));
+        Await.sure("on both sides", () -> b.isConnected(A));
+        List<Bytes> frames =
+                LongStream.range(from, from + 20).mapToObj(Bytes::ofLong).toList();
+        for (Bytes frame : frames) {
+            a.send("g", B, Frame.of(frame));
+            b.send("g", A, Frame.of(frame));
+        }
+        return frames;
     }
 
     @ParameterizedTest
