@@ -25,7 +25,7 @@ final class WireCheck {
     /** The default limit of the parser. */
     private static final int DEPTH_MAX = 100;
 
-    /** Stands for a key that is missing, zero or empty. A parser does not tell these apart. */
+    /** Used for a key that is missing, zero or empty, because a parser treats these as equal. */
     private static final Object DEFAULT = 0L;
 
     private final ByteBuffer bytes;

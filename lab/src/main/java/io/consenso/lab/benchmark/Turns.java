@@ -21,7 +21,7 @@ record Turns(Path file, int place, int count) {
         void run() throws Exception;
     }
 
-    /** Waits for the turn of this process. Whoever has started the processes must end all if one fails. */
+    /** Waits for the turn of this process, and runs the work. If one process fails, the parent must end the others. */
     void take(Work work) throws Exception {
         while (count > 1 && taken() % count != place) {
             Thread.sleep(POLL_MILLIS);
