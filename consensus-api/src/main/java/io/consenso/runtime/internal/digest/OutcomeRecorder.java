@@ -134,7 +134,7 @@ final class OutcomeRecorder implements CallDigest {
         }
         isFull |= heapBytes + size > heapBytesMax;
         if (!isFull) {
-            calls.add(new CallOutcome(subject, reply, replyHash, left));
+            calls.add(CallOutcome.of(subject, reply, replyHash, left));
             heapBytes += size;
         }
     }

@@ -4,9 +4,9 @@ package io.consenso.runtime.internal.digest;
 
 import io.consenso.Bytes;
 import io.consenso.internal.Varints;
-import io.consenso.runtime.internal.request.Reply;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /** Encodes seals. {@code docs/internals/wire-format.md} has their format. */
 final class SealWriter {
@@ -68,17 +68,15 @@ final class SealWriter {
 
     /** Returns how many bytes of the reply it has written whole. */
     private int add(CallOutcome call, int wholeBytesMax) {
-        Reply reply = call.reply();
-        Bytes bytes = reply == null || reply.isRejection() ? Bytes.EMPTY : reply.bytes();
-        int kind = reply == null ? NO_REPLY : kindOf(reply, wholeBytesMax);
+        int length = Math.max(0, call.replyBytes());
+        int kind = kindOf(call.replyBytes(), wholeBytesMax);
         List<Effect> effects = call.effects();
-        at = Varints.put(
-                buffer, at, (long) bytes.length() << LENGTH_SHIFT | (effects.isEmpty() ? 0 : HAS_EFFECTS) | kind);
+        at = Varints.put(buffer, at, (long) length << LENGTH_SHIFT | (effects.isEmpty() ? 0 : HAS_EFFECTS) | kind);
         if (kind == HASHED) {
             putShort(call.replyHash());
-        } else {
-            bytes.copyTo(buffer, at);
-            at += bytes.length();
+        } else if (length > 0) {
+            Objects.requireNonNull(call.reply()).bytes().copyTo(buffer, at);
+            at += length;
         }
         if (!effects.isEmpty()) {
             at = Varints.put(buffer, at, effects.size());
@@ -86,14 +84,14 @@ final class SealWriter {
                 putShort((short) effects.get(i).hash());
             }
         }
-        return kind == WHOLE ? bytes.length() : 0;
+        return kind == WHOLE ? length : 0;
     }
 
-    private static int kindOf(Reply reply, int wholeBytesMax) {
-        if (reply.isRejection()) {
-            return REJECTED;
+    private static int kindOf(int replyBytes, int wholeBytesMax) {
+        if (replyBytes < 0) {
+            return replyBytes == CallOutcome.REJECTED ? REJECTED : NO_REPLY;
         }
-        return reply.bytes().length() <= wholeBytesMax ? WHOLE : HASHED;
+        return replyBytes <= wholeBytesMax ? WHOLE : HASHED;
     }
 
     private void putShort(int value) {
