@@ -4,6 +4,7 @@ package io.consenso.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.faults.FaultKind;
@@ -25,6 +26,7 @@ final class PaxosTrialTest extends TrialContract {
 
     /** Two of five replicas choose a command, so an election needs four. */
     @Test
+    @Tag("long")
     void survivesEveryFaultWithSmallWriteQuorums() {
         TrialReport report = trial(new TestedPaxos(4, 2))
                 .replicas(5)

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.consenso.testkit.trial.Seeds;
 import com.sun.nio.file.ExtendedOpenOption;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
@@ -147,7 +148,7 @@ final class RocksStorageTest {
 
     @Test
     void canBeClosedDuringReads() throws Exception {
-        for (int round = 0; round < 10; round++) {
+        for (int round = 0; round < Seeds.share(10); round++) {
             RocksStorage storage = RocksStorage.open(
                     root.resolve("closing"),
                     SELF,
@@ -173,7 +174,7 @@ final class RocksStorageTest {
     void keepsAllAcknowledgedEntriesWhenItIsClosedDuringWrites() throws Exception {
         Path directory = root.resolve("writing");
         Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-        for (int round = 0; round < 8; round++) {
+        for (int round = 0; round < Seeds.share(8); round++) {
             RocksStorage storage = RocksStorage.open(directory, SELF, CrashImage.SMALL);
             ExecutorService writers = Executors.newFixedThreadPool(3);
             CountDownLatch started = new CountDownLatch(60);

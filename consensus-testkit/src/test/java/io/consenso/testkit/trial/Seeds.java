@@ -13,4 +13,9 @@ public final class Seeds {
     public static int share(int all) {
         return Math.toIntExact(Replay.share(all));
     }
+
+    /** Returns the step of a loop that tries each moment for a fault: 5 in {@code ./mvnw verify}, and otherwise 1. */
+    public static int stride() {
+        return share(10) < 10 ? 5 : 1;
+    }
 }

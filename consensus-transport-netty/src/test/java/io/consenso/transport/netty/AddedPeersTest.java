@@ -5,6 +5,7 @@ package io.consenso.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
@@ -244,7 +245,7 @@ class AddedPeersTest {
         NettyTransport b = cluster.start(B, AddedPeersTest::hasty);
         Recorder ofB = new Recorder();
         b.subscribe("g", ofB);
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < Seeds.share(100); round++) {
             Recorder ofA = new Recorder();
             NettyTransport a = cluster.start(A, AddedPeersTest::hasty);
             a.subscribe("g", ofA);

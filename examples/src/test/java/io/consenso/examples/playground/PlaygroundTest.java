@@ -118,6 +118,7 @@ class PlaygroundTest {
                 "byzantine-signed --traitors 1",
                 "passive --crash 2"
             })
+    @Tag("long")
     void theSameSeedTellsAndDrawsTheSame(String command) throws IOException {
         Said first = play(command);
         byte[] picture = Files.readAllBytes(folder.resolve("picture.svg"));
@@ -187,6 +188,7 @@ class PlaygroundTest {
 
     /** Tests that a process crashes between two messages of a multicast, also on sockets. */
     @Test
+    @Tag("long")
     void aCrashInTheMiddleOfAMulticastLeavesHalfOfIt() {
         for (Said said : List.of(
                 play("synchronous-consensus --crash-after 1@2"),

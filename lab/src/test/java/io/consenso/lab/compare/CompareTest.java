@@ -58,6 +58,7 @@ final class CompareTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameFigures() {
         StalledDisk disk = new StalledDisk();
         Figures once = disk.measure(ComparedEngine.PAXOS, StalledDisk.DiskFault.NONE, SHORT);

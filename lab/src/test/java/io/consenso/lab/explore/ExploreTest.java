@@ -52,6 +52,7 @@ class ExploreTest {
             Map.entry("auto-lists-differ", ": [n1, n2, n4] committed"));
 
     @TestFactory
+    @Tag("long")
     Stream<DynamicTest> eachScriptReachesItsEvents() {
         return Script.ALL.stream()
                 .map(script -> DynamicTest.dynamicTest(script.name(), () -> {

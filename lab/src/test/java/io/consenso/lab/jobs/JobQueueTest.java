@@ -145,6 +145,7 @@ class JobQueueTest {
     }
 
     @Test
+    @Tag("long")
     void theReleasedBuildCanReturnAfterACommandWithoutItsVersion() {
         try (var jobs = StateMachineDriver.start(Raft.engine(), JobQueue.SCHEMA, HELD_BACK)) {
             assertThatThrownBy(() -> jobs.submit(new Take("mail"))).isInstanceOf(Rejected.class);
@@ -155,6 +156,7 @@ class JobQueueTest {
     }
 
     @Test
+    @Tag("long")
     void aCallerThatForgetsTheVersionDoesNoHarm() {
         Workload early = Workload.commands(
                 JobQueue.SCHEMA,

@@ -17,6 +17,7 @@ class AutopilotTrialTest {
     private static final int SEEDS = 20;
 
     @Test
+    @Tag("long")
     void raftSurvivesEveryFault() {
         assertThat(TrialContract.trial(new TestedRaft())
                         .withAutopilot()

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.simulate;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.examples.Protocol;
 import io.consenso.testkit.trial.Seeds;
 import java.util.stream.LongStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Runs a few trials of {@code lab/simulate --recipes}. */
 class CoordinationTrialTest {
     @TestFactory
+    @Tag("long")
     Stream<DynamicTest> everyPromiseIsKept() {
         long first = Long.getLong("consenso.seed", 1);
         long count = Long.getLong("consenso.seeds", Seeds.share(10));

@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.spi.MemoryBudget;
@@ -225,6 +226,7 @@ final class SessionsTest {
      * sessions as one that did not.
      */
     @Test
+    @Tag("long")
     void restoredTableExpiresTheSameAsTheOriginal() {
         Random random = new Random(1);
         Sessions restored = newSessions();

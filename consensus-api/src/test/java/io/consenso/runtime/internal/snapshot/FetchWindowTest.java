@@ -4,6 +4,7 @@ package io.consenso.runtime.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ final class FetchWindowTest {
         "102400, 1",
         "102400, 50"
     })
+    @Tag("long")
     void sendsNoChunkTwiceAndKeepsTheLinkBusy(long kibPerSecond, long roundTripMillis) {
         long bytesPerSecond = kibPerSecond << 10;
         long length = Math.max(1 << 20, 60 * bytesPerSecond);

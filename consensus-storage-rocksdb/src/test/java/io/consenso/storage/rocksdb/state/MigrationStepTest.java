@@ -7,6 +7,7 @@ import static io.consenso.storage.rocksdb.state.ScriptedMachine.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
@@ -165,7 +166,7 @@ class MigrationStepTest {
     /** The follower declares no steps, and is often replaced by a copy. */
     @Test
     void partsBetweenRandomCommandsGiveTheRowsOfTheModel() throws IOException {
-        for (int seed = 1; seed <= 12; seed++) {
+        for (int seed = 1; seed <= Seeds.share(12); seed++) {
             var random = new SplittableRandom(seed);
             Map<String, String> model = new TreeMap<>();
             ScriptedMachine leader = open(STEPS);

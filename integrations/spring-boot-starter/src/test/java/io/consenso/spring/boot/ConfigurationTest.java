@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Addresses;
 import io.consenso.PeerId;
 import io.consenso.autopilot.AutopilotOptions;
@@ -171,6 +172,7 @@ class ConfigurationTest {
     }
 
     @Test
+    @Tag("long")
     void anyTextGivesMembersOrAClearFailure() {
         List<String> pieces = List.of(
                 "a", "b", "=", ":", ",", " ", "\n", "#", "[", "]", "~", "\0", "7000", "one", "a=one:1", "file:", "dns:",

@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
@@ -285,6 +286,7 @@ class AutopilotRepairTest extends PilotedTest {
     }
 
     @Test
+    @Tag("long")
     void aGroupWithoutAnIdDoesNotAddAProcessOfAnEarlierGroup() {
         for (boolean hasNewerMembers : new boolean[] {false, true}) {
             formed(5, 1, 2, 3);

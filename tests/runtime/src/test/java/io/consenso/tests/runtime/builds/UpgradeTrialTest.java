@@ -193,6 +193,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aReportSaysThatAFailureNeedsNoFault() {
         Trial<?> trial = upgrade(Home.HEAP, 2, Change.LARGE_CONVERSION)
                 .faultyFor(Duration.ofSeconds(1))
@@ -216,6 +217,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aMigrationGetsTheVersionOfTheLibraryThatItNeeds() {
         // Without a migration, this seed holds the library at version 2 until the end.
         assertThat(bulkyMigration().runOnce(110).applied()).isPositive();
@@ -334,6 +336,7 @@ class UpgradeTrialTest {
     }
 
     @Test
+    @Tag("long")
     void aLaterTimerFails() {
         alwaysFails(upgrade(Home.HEAP, 1, Change.LATER_TIMER), "applies Order[verb=LATER", "sets the timer \"w");
     }

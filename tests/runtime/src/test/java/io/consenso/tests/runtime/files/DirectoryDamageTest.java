@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -251,6 +252,7 @@ class DirectoryDamageTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("long")
     void aStartReadsLargeFilesOnlyAfterAHalt() throws IOException {
         PeerId follower = startWithLargeFile();
         node(follower).kill();
@@ -271,6 +273,7 @@ class DirectoryDamageTest extends DirectoryTest {
     }
 
     @Test
+    @Tag("long")
     void aStartReadsLargeFilesIfTheStateDoesNotOpen() throws IOException {
         PeerId follower = startWithLargeFile();
         node(follower).kill();

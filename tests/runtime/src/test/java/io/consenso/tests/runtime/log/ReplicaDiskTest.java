@@ -85,6 +85,7 @@ class ReplicaDiskTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void aPreferredLeaderWhoseDiskHangsDelaysNoCommandAndLeadsAgainLater() {
         PeerId preferred = PeerId.of("n1");
         options.preferredLeaders(List.of(preferred));
@@ -143,6 +144,7 @@ class ReplicaDiskTest extends ReplicaTest {
 
     /** Dropped entries are sent again. Meanwhile the disk must always have data to write. */
     @Test
+    @Tag("long")
     void aFollowerWhoseDiskIsSlowWritesAsMuchAsItsDiskCan() {
         PeerId leader = startBounded(1);
         PeerId slow = others(leader).get(0);

@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.PeerStorage;
@@ -31,7 +32,7 @@ final class ReplicaFormatOneTest extends ReplicaTest {
 
     @Test
     void theGroupKeepsItsCommandsIfReplicasCrashWhileItIsFormedAgain() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.share(20); seed++) {
             stopWithFormatOne(seed, seed % 2 == 0);
             Random random = new Random(seed);
             for (PeerId peer : cluster.peers()) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Version;
@@ -62,7 +63,7 @@ class ReplicaFormatTest extends ReplicaTest {
 
     @Test
     void theOldFormatIsWrittenWhileOneMemberIsOld() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             startHolding(seed, LAST);
             for (PeerId next : cluster.peers()) {
                 makeLeader(next);
@@ -75,7 +76,7 @@ class ReplicaFormatTest extends ReplicaTest {
 
     @Test
     void theNewFormatIsWrittenAfterTheLastMemberIsUpgraded() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             startHolding(seed, LAST);
             assertThat(cluster.peers()).noneMatch(this::writesCompressed);
             restartUpgraded(LAST);

@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
@@ -47,6 +48,7 @@ class ReplicaSpaceTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void withoutSpaceOnAMajorityCommandsAreRefusedAndQueriesContinue() {
         for (int healthy = 0; healthy <= 3; healthy++) {
             PeerId leader = start(3);

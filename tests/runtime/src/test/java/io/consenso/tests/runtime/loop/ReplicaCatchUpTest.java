@@ -106,6 +106,7 @@ class ReplicaCatchUpTest extends ReplicaTest {
 
     /** The witness receives no commands, so it cannot know how fast the log grows in bytes. */
     @Test
+    @Tag("long")
     void aNewWitnessOnALongLinkIsPromotedUnderLoad() {
         writeTheLogWithoutOneVoter(NEW);
         LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(15), Duration.ofNanos(1_000));

@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
@@ -23,6 +24,7 @@ class ReplicaTransferTest extends ReplicaTest {
     private static final double ROUND_TRIP_MILLIS = 20;
 
     @Test
+    @Tag("long")
     void aTransferUnderLoadTakesAFewRoundTripsAndNoCommandFails() {
         PeerId leader = startFarApart();
         PeerId to = others(leader).get(0);

@@ -4,6 +4,8 @@ package io.consenso.tests.runtime.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.paxos.Paxos;
@@ -34,7 +36,7 @@ class StalledLeaderTest extends ReplicaTest {
 
     @Test
     void stepsDownIfItsEntriesAreLost() {
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Seeds.share(3); seed++) {
             PeerId leader = started(3, seed);
             lose(ENTRIES, (from, to) -> from.equals(leader));
             assertReplaced(leader, others(leader).get(0));
@@ -73,7 +75,7 @@ class StalledLeaderTest extends ReplicaTest {
     /** Its stop notices are lost, so the others wait for their election timeouts. */
     @Test
     void doesNotWinAgainWithItsLongerLog() {
-        for (long seed = 1; seed <= 8; seed++) {
+        for (long seed = 1; seed <= Seeds.share(8); seed++) {
             PeerId leader = started(3, seed);
             lose(Set.of("Append", "Accept", "Wake"), (from, to) -> from.equals(leader));
             assertReplaced(leader, others(leader).get(0));
@@ -282,6 +284,7 @@ class StalledLeaderTest extends ReplicaTest {
 
     /** The voters cannot know that the entries of every leader are lost. */
     @Test
+    @Tag("long")
     void electionsBecomeRareIfNoLeaderCanCommit() {
         PeerId leader = started(3, 1);
         lose(ENTRIES, (from, to) -> true);

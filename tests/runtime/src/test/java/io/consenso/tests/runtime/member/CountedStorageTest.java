@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.member;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Membership;
@@ -313,6 +314,7 @@ class CountedStorageTest extends ReplicaTest {
 
     /** A member that has missed all changes must follow a leader whose storage it does not count. */
     @Test
+    @Tag("long")
     void aDiskThatWasReplacedCanBeAddedAgain() {
         int[] size = {5};
         prepare(5, 1);

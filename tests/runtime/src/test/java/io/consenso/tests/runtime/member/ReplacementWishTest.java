@@ -69,7 +69,7 @@ class ReplacementWishTest extends ReplicaTest {
     /** The only other holder of the command fails at each moment of the replacement. */
     @Test
     void theNewStorageNeverVotesWithoutTheAcknowledgedCommands() {
-        for (int effects = 0; effects < 120; effects += 3) {
+        for (int effects = 0; effects < 120; effects += 3 * Seeds.stride()) {
             PeerId leader = start(3, effects);
             PeerId behind = others(leader).get(0);
             PeerId lost = others(leader).get(1);

@@ -71,7 +71,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** After its pause, the leader makes a heartbeat for the lost storage and adds the new one in the same step. */
     @Test
     void aMessageForTheLostStorageDoesNotReachTheNewOne() {
-        for (int pauseAt = 200; pauseAt <= 215; pauseAt++) {
+        for (int pauseAt = 200; pauseAt <= 215; pauseAt += Seeds.stride()) {
             PeerId leader = start(5, pauseAt);
             PeerId lost = others(leader).get(0);
             proposeMany(leader, 10, "a");
@@ -93,7 +93,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     /** After its pause, the leader makes a heartbeat and learns of its successor. With some seeds, that is one step. */
     @Test
     void aHeartbeatOfALeaderThatStepsDownDoesNotReachAReplacedStorage() {
-        for (int seed = 1; seed <= 8; seed++) {
+        for (int seed = 1; seed <= Seeds.share(8); seed++) {
             returnWithTheReplacedStorage(engine(), seed);
             // The replaced storage must not learn the new epoch, nor let the leader send its messages first.
             simulation.network().cutOneWay(N2, N3);
@@ -113,7 +113,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
     @Test
     void anAnswerOfANewLeaderToAReplacedStorageIsNotSentToTheCountedOne() {
         EngineFactory<?> raft = Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT);
-        for (int seed = 1; seed <= 8; seed++) {
+        for (int seed = 1; seed <= Seeds.share(8); seed++) {
             returnWithTheReplacedStorage(raft, seed);
             long counted = cluster.status(N1).membership().member(N3).storageId();
             List<Envelope> sent = withholdEngineFrames(N2, N3);
@@ -338,7 +338,7 @@ class ReplicaLostDiskTest extends ReplicaTest {
 
     @Test
     void r24_aDiskThatWasRolledBackLosesItsVoteAndReturnsWithOneCall() {
-        for (long seed = 1; seed <= 8; seed++) {
+        for (long seed = 1; seed <= Seeds.share(8); seed++) {
             PeerId leader = start(3, seed);
             PeerId old = seed % 2 == 0 ? leader : others(leader).get(0);
             proposeMany(leader, 5, "a");

@@ -4,6 +4,7 @@ package io.consenso.tests.runtime.pace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -58,6 +59,7 @@ class ManyGroupsTest extends EngineTest {
     }
 
     @Test
+    @Tag("long")
     void moreGroupsDoNotSendMoreHeartbeats() {
         start(2, PEERS);
         long ofFew = framesInTenSeconds();
@@ -82,6 +84,7 @@ class ManyGroupsTest extends EngineTest {
     }
 
     @Test
+    @Tag("long")
     void allGroupsServeSoonAfterTheirLeaderWasKilled() {
         start(32, PEERS);
 

@@ -285,7 +285,7 @@ class ReplicaFaultTest extends ReplicaTest {
      */
     @Test
     void s55_nodesThatAreCloggedOneAfterTheOtherComeBackAndLoseNothing() {
-        for (int order = 0; order < 10; order++) {
+        for (int order = 0; order < Seeds.share(10); order++) {
             PeerId leader = start(5, 1 + order);
             FaultSchedule.parse("0s swizzle n1+n2+n3+n4+n5 4s =" + order).applyTo(cluster);
             for (int i = 0; i < 40; i++) {

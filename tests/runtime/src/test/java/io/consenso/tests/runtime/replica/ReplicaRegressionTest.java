@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
@@ -137,6 +138,7 @@ class ReplicaRegressionTest extends EngineTest {
      * requested votes immediately, but the others refused them. They then waited as long as after a lost election.
      */
     @Test
+    @Tag("long")
     void aKilledLeaderWhoseEndOnlySomeNoticeIsReplacedSoonAfterOneElectionTimeout() {
         List<Duration> sorted = LongStream.rangeClosed(1, 60)
                 .mapToObj(seed -> failOver(seed, 0.5))

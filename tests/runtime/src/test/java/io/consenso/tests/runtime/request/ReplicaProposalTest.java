@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
@@ -577,6 +578,7 @@ class ReplicaProposalTest extends ReplicaTest {
     }
 
     @Test
+    @Tag("long")
     void commandsBeyondWhatTheLeaderTakesAreLoggedAboutOnce() {
         options.batchBytesMax(4 << 10).pendingMax(65_536, 64 << 10);
         PeerId leader = start(3);

@@ -313,7 +313,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
 
     @Test
     void r20_aCrashAtAnyStepOfAnInstallationLeavesWhatARestartCanUse() {
-        for (int effects = 0; effects < 60; effects++) {
+        for (int effects = 0; effects < 60; effects += Seeds.stride()) {
             PeerId behind = leaveBehind(3, 100 + effects);
             fetchChunks(behind, 26);
             node(behind).crashAfterEffects(effects);
@@ -456,6 +456,7 @@ class ReplicaSnapshotTest extends ReplicaTest {
 
     /** The restore takes as long as 60 snapshot intervals. */
     @Test
+    @Tag("long")
     void aReplicaThatRestoresForLongNeedsNoSecondSnapshot() {
         options.trailingEntries(10).snapshotEvery(20, 1 << 30, NEVER);
         PeerId leader = start(3);

@@ -55,6 +55,7 @@ class TrialOnDiskTest {
     }
 
     @Test
+    @Tag("long")
     void anUncheckedExceptionForAFailedWriteFails() {
         assertThat(firstFailure(Trial.inDirectory(Raft.engine(), directory -> new OwnFile(directory, Mistake.GOES_ON))))
                 .contains("threw UncheckedIOException, which counts as the reply", "must halt");

@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.machine.RegisterMachine;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests {@link Trial#withoutModel}. */
 class TrialWithoutModelTest {
     @Test
+    @Tag("long")
     void repliesAreNotComparedWithAModel() {
         Trial<RegisterMachine> trial = Trial.of(Raft.engine(), RegisterMachine::new)
                 .workload(Workload.registers(2))
