@@ -68,6 +68,6 @@ record EnvironmentDefaults(Map<String, String> environment) implements IDefaultV
             return false;
         }
         // A script chooses names such as CONSENSO_GROUPS and CONSENSO_GROUP2.
-        return Words.distance(upper, variable) <= 1 && !upper.matches(variable + "S|.*[1-9].*");
+        return Words.distance(upper, variable) <= 1 && !upper.matches(variable + "[S0]|.*[1-9].*");
     }
 }

@@ -121,7 +121,8 @@ class ArgumentsTest {
 
     @Test
     void aScriptMayHaveVariablesForSeveralClusters() {
-        for (String name : List.of("CONSENSO_CLUSTERS", "CONSENSO_CLUSTER2", "CONSENSO2_CLUSTER")) {
+        for (String name :
+                List.of("CONSENSO_CLUSTERS", "CONSENSO_CLUSTER0", "CONSENSO_CLUSTER2", "CONSENSO2_CLUSTER")) {
             environment.put(name, "shop");
         }
 
