@@ -18,6 +18,7 @@ import io.consenso.examples.kv.internal.store.MemoryLimit;
 import io.consenso.examples.kv.internal.store.Refusal;
 import io.consenso.examples.kv.internal.store.Reply;
 import io.consenso.examples.kv.internal.store.SnapshotMap;
+import io.consenso.examples.kv.internal.store.SnapshotRoom;
 import io.consenso.examples.kv.internal.store.Usage;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -65,9 +66,19 @@ public final class KvStore implements StateMachine {
     private final MemoryLimit limit = new MemoryLimit();
     private final LongestValue longest = new LongestValue();
     private final ContentDigest digest = new ContentDigest();
+    private final SnapshotRoom room;
     private volatile int version = 1;
     private long lastIndex;
     private long nowMillis;
+
+    /** Creates an empty store. */
+    public KvStore() {
+        this(Runtime.getRuntime().maxMemory());
+    }
+
+    KvStore(long heapBytes) {
+        room = new SnapshotRoom(heapBytes);
+    }
 
     @Override
     public void versionRaised(int raised) {
@@ -243,6 +254,7 @@ public final class KvStore implements StateMachine {
     }
 
     private void expireAt(Bytes key, long millis) {
+        awaitRoom();
         if (!expiries.put(key, millis)) {
             limit.count(MemoryLimit.ofExpiry(key));
         }
@@ -367,10 +379,15 @@ public final class KvStore implements StateMachine {
 
     /** Stores a value that the digest already has. */
     private void store(Bytes key, Bytes value) {
+        awaitRoom();
         Bytes old = map.put(Bytes.wrap(key.toArray()), value);
         limit.count(MemoryLimit.ofPair(key, value));
         longest.add(value.length());
         uncount(key, old);
+    }
+
+    private void awaitRoom() {
+        room.await(limit.usedBytes(), map.keptBytes() + expiries.keptBytes());
     }
 
     private @Nullable Bytes remove(Bytes key) {
@@ -399,7 +416,7 @@ public final class KvStore implements StateMachine {
         int format = setting.bytes().isPresent()
                 ? FORMAT_WITH_LIMIT
                 : times.size() > 0 ? FORMAT_WITH_EXPIRIES : SNAPSHOT_FORMAT;
-        return stream -> {
+        Snapshot state = stream -> {
             DataOutputStream out = new DataOutputStream(stream);
             out.writeInt(format);
             out.writeLong(capturedIndex);
@@ -413,6 +430,7 @@ public final class KvStore implements StateMachine {
             }
             out.flush();
         };
+        return room.track(state, content, times);
     }
 
     @Override

@@ -58,8 +58,7 @@ final class LeaderTimer implements AutoCloseable {
 
     /**
      * Leaves half of the heap free. The clients and the queues of the node need a part of that. Values of a third of
-     * a region of G1 take half as much again as the store counts. A snapshot keeps the values that are replaced while it
-     * is written.
+     * a region of G1 take half as much again as the store counts. A snapshot keeps up to a sixteenth of the heap.
      */
     static long defaultLimit(long heapBytes) {
         return Math.max(heapBytes / 4, heapBytes / 2 - FIXED_BYTES);

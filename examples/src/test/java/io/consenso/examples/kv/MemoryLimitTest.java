@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ReplicatedState.Snapshot;
 import io.consenso.examples.kv.internal.store.KvCommand;
 import io.consenso.examples.kv.internal.store.KvCommand.Op;
 import io.consenso.examples.kv.internal.store.Reply;
@@ -13,9 +14,13 @@ import io.consenso.examples.kv.internal.store.Usage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MemoryLimitTest {
     private static final Reply FULL = new Reply.Failure("OOM command not allowed when used memory > 'maxmemory'.");
+    private static final String VALUE = "v".repeat(10_000);
 
     private KvStore store = new KvStore();
 
@@ -174,5 +180,64 @@ class MemoryLimitTest {
             least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
         }
         return least;
+    }
+
+    /** Begins to write a snapshot of 50 values that fill half of the heap. It does not end before its release. */
+    private Snapshot snapshotOfAFullStore() throws IOException {
+        store = new KvStore(100 * VALUE.length());
+        setAll();
+        Snapshot snapshot = store.snapshot();
+        snapshot.writeTo(OutputStream.nullOutputStream());
+        return snapshot;
+    }
+
+    private void setAll() {
+        for (int i = 0; i < 50; i++) {
+            assertThat(run(Op.SET, "k" + i, VALUE)).isEqualTo(Reply.Status.OK);
+        }
+    }
+
+    /** Returns whether the changes have waited for the release. */
+    private static boolean waitsFor(Snapshot snapshot, Callable<?> changes) throws Exception {
+        FutureTask<?> task = new FutureTask<>(changes);
+        Thread thread = new Thread(task);
+        thread.start();
+        while (!task.isDone() && thread.getState() != Thread.State.WAITING) {
+            thread.join(1);
+        }
+        boolean waits = !task.isDone();
+        snapshot.release();
+        task.get();
+        return waits;
+    }
+
+    @Test
+    void aFullStoreIsNotReplacedWhileASnapshotKeepsIt() throws Exception {
+        assertThat(waitsFor(snapshotOfAFullStore(), Executors.callable(this::setAll)))
+                .isTrue();
+        assertThat(waitsFor(snapshotOfAFullStore(), Executors.callable(() -> {
+                    run(Op.FLUSHALL);
+                    setAll();
+                })))
+                .isTrue();
+
+        ByteArrayOutputStream fetched = new ByteArrayOutputStream();
+        store.snapshot().writeTo(fetched);
+        assertThat(waitsFor(snapshotOfAFullStore(), () -> {
+                    store.restore(new ByteArrayInputStream(fetched.toByteArray()));
+                    return true;
+                }))
+                .isTrue();
+    }
+
+    @Test
+    void nothingWaitsForASnapshotThatKeepsLittleOrIsNotWrittenYet() throws Exception {
+        assertThat(waitsFor(snapshotOfAFullStore(), Executors.callable(() -> {
+                    for (int i = 0; i < 50; i++) {
+                        run(Op.SET, "k0", VALUE);
+                    }
+                })))
+                .isFalse();
+        assertThat(waitsFor(store.snapshot(), Executors.callable(this::setAll))).isFalse();
     }
 }

@@ -64,6 +64,11 @@ public final class Expiries {
         nextMillis = byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().millis();
     }
 
+    /** See {@link SnapshotMap#keptBytes}. */
+    public long keptBytes() {
+        return byKey.keptBytes();
+    }
+
     public SnapshotMap.Capture capture() {
         return byKey.capture();
     }

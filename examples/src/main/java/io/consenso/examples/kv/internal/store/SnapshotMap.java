@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is a hash trie with 32 children for each node (Bagwell, 2001, "Ideal hash trees"). Each node belongs to an
  * edition of the map. {@link #capture} returns the root and begins a new edition. After that, a node of an older
  * edition is copied before it is changed. Only the nodes on the path to the change are copied. Nodes of the current
- * edition are changed in place. A capture need not be released.
+ * edition are changed in place. So a capture keeps the pairs that are replaced or removed, until it is released.
  *
  * <p>Only one thread may use the map. Other threads may read a capture.
  */
@@ -29,44 +30,75 @@ public final class SnapshotMap {
     private Object edition = new Object();
     private Node root = new Node(edition, 0, NO_SLOTS);
     private int size;
+    private long bytes;
+
+    // The latest capture, the size of the map at that time, and how much of that the map has dropped since.
+    private Capture latest = new Capture(null, 0);
+    private long capturedBytes;
+    private long droppedBytes;
 
     public int size() {
         return size;
     }
 
+    /** Returns the memory that only the latest capture needs, as {@link MemoryLimit} counts it. */
+    public long keptBytes() {
+        return latest.root == null ? 0 : droppedBytes;
+    }
+
     public @Nullable Bytes get(Bytes key) {
-        return find(Hash64.of(key), key);
+        return find(root, Hash64.of(key), key);
     }
 
     /** Sets the value of a key and returns the old value, or null. */
     public @Nullable Bytes put(Bytes key, Bytes value) {
         Leaf leaf = new Leaf(Hash64.of(key), key, value, null);
-        Bytes previous = find(leaf.hash, key);
+        Bytes previous = find(root, leaf.hash, key);
         root = root.with(edition, 0, leaf);
-        size += previous == null ? 1 : 0;
+        size++;
+        bytes += MemoryLimit.ofPair(key, value);
+        if (previous != null) {
+            uncount(leaf.hash, key, previous);
+        }
         return previous;
     }
 
     /** Removes a key and returns its value, or null. */
     public @Nullable Bytes remove(Bytes key) {
         long hash = Hash64.of(key);
-        Bytes previous = find(hash, key);
+        Bytes previous = find(root, hash, key);
         if (previous != null) {
             root = root.without(edition, 0, hash, key);
-            size--;
+            uncount(hash, key, previous);
         }
         return previous;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the capture does not keep an equal value that was stored later
+    private void uncount(long hash, Bytes key, Bytes value) {
+        long pairBytes = MemoryLimit.ofPair(key, value);
+        size--;
+        bytes -= pairBytes;
+        Node captured = latest.root;
+        if (captured != null && find(captured, hash, key) == value) {
+            droppedBytes += pairBytes;
+        }
     }
 
     public void clear() {
         root = new Node(edition, 0, NO_SLOTS);
         size = 0;
+        bytes = 0;
+        droppedBytes = capturedBytes;
     }
 
     /** Returns the current content. Later changes do not affect it. */
     public Capture capture() {
         edition = new Object();
-        return new Capture(root, size);
+        latest = new Capture(root, size);
+        capturedBytes = bytes;
+        droppedBytes = 0;
+        return latest;
     }
 
     /**
@@ -101,7 +133,7 @@ public final class SnapshotMap {
         return 0;
     }
 
-    private @Nullable Bytes find(long hash, Bytes key) {
+    private static @Nullable Bytes find(Node root, long hash, Bytes key) {
         Node node = root;
         for (int shift = 0; ; shift += BITS) {
             int bit = bit(hash, shift);
@@ -128,10 +160,10 @@ public final class SnapshotMap {
 
     /** The content of the map at one time. */
     public static final class Capture {
-        private final Node root;
         private final int size;
+        private volatile @Nullable Node root;
 
-        private Capture(Node root, int size) {
+        private Capture(@Nullable Node root, int size) {
             this.root = root;
             this.size = size;
         }
@@ -141,7 +173,11 @@ public final class SnapshotMap {
         }
 
         public void forEach(Reader reader) throws IOException {
-            root.forEach(reader);
+            Objects.requireNonNull(root, "the capture is released").forEach(reader);
+        }
+
+        public void release() {
+            root = null;
         }
     }
 
