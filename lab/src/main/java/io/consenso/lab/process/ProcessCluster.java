@@ -63,7 +63,7 @@ public class ProcessCluster<P extends LocalProcess> implements AutoCloseable {
     public static List<String> java(Class<?> main, List<String> arguments, String... options) {
         List<String> command = new ArrayList<>(LocalProcess.java(main, arguments));
         command.addAll(command.indexOf("-cp"), JAVA_OPTIONS);
-        command.add(command.indexOf("-cp"), "-Dlogback.configurationFile=logback.xml");
+        command.add(command.indexOf("-cp"), "-Dlogback.configurationFile=logback-examples.xml");
         command.addAll(command.indexOf("-cp"), List.of(options));
         return command;
     }
