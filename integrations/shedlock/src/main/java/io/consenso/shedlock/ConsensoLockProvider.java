@@ -50,7 +50,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
     private static final long PROMPT_MILLIS = 100;
 
     /** Leaves room for proxies and wrappers between a {@link KeepAliveLockProvider} and this class. */
-    private static final int CALLERS_MAX = 32;
+    private static final int CALLERS_MAX = 33;
 
     private final LockGroup group;
     private final Host host;
@@ -112,7 +112,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
         if (Thread.currentThread().isInterrupted()) {
             return Optional.empty();
         }
-        return new HeldLock(UUID.randomUUID(), configuration, isCalledToKeepAlive()).acquire();
+        return new HeldLock(UUID.randomUUID(), configuration).acquire();
     }
 
     private static boolean isCalledToKeepAlive() {
@@ -133,7 +133,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
         private final long atLeastMillis;
 
         /** Whether a {@link KeepAliveLockProvider} has asked for it. */
-        private final boolean isWrapped;
+        private volatile boolean isWrapped;
 
         private volatile boolean isUsed;
         private volatile @Nullable Extensions extensions;
@@ -141,9 +141,8 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
         /** The log time from which {@link #atLeastMillis} counts. */
         private volatile long sinceMillis;
 
-        HeldLock(UUID holder, LockConfiguration configuration, boolean isWrapped) {
+        HeldLock(UUID holder, LockConfiguration configuration) {
             this.holder = holder;
-            this.isWrapped = isWrapped;
             name = configuration.getName();
             atMostMillis = MILLISECONDS.convert(configuration.getLockAtMostFor());
             atLeastMillis = Math.max(0, MILLISECONDS.convert(configuration.getLockAtLeastFor()));
@@ -167,6 +166,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
                     } else if (reply.outcome() == Outcome.DONE) {
                         if (isFresh(sentNanos)) {
                             sinceMillis = reply.nowMillis();
+                            isWrapped = isCalledToKeepAlive();
                             if (keepsAlive || isWrapped) {
                                 extensions = Extensions.start(group, host, command, sentNanos, abandonment());
                             }
@@ -176,6 +176,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
                     } else if (!wasGranted && wasFreeAt(startNanos, reply)) {
                         askedAtMillis = reply.untilMillis();
                     } else {
+                        logIfRestored(reply);
                         return Optional.empty();
                     }
                 }
@@ -212,6 +213,18 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
             return leftMillis > 0;
         }
 
+        /** A backup has the locks of the jobs that ran when it was taken, and nobody unlocks them. */
+        private void logIfRestored(LockReply refusal) {
+            long leftMillis = refusal.untilMillis() - refusal.nowMillis();
+            if (leftMillis > 0 && group.mayHaveRestored(atMostMillis - leftMillis)) {
+                LOG.info(
+                        "Skipping {}, because its lock is held for {} ms more. The group was restored or recovered, so the"
+                                + " lock may be that of a job that has ended",
+                        quotedName(),
+                        leftMillis);
+            }
+        }
+
         /** The time of a lock may have begun when its command was sent. If much of it is gone, the caller asks again. */
         private boolean isFresh(long sentNanos) {
             return millisSince(sentNanos) <= Math.max(PROMPT_MILLIS, atMostMillis / 4);
@@ -226,8 +239,9 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
         @Override
         public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {
             requireUnused();
-            HeldLock extended = new HeldLock(
-                    holder, new LockConfiguration(Instant.EPOCH, name, lockAtMostFor, lockAtLeastFor), isWrapped);
+            HeldLock extended =
+                    new HeldLock(holder, new LockConfiguration(Instant.EPOCH, name, lockAtMostFor, lockAtLeastFor));
+            extended.isWrapped = isWrapped;
             isUsed = extended.renew();
             Extensions running = extensions;
             if (isUsed && running != null) {

@@ -29,11 +29,11 @@ final class Extensions {
     private final String name;
     private final UUID holder;
     private volatile long sinceMillis;
+    private volatile BooleanSupplier isAbandoned;
 
     // Lane only.
     private long atMostMillis;
     private long extendedNanos;
-    private BooleanSupplier isAbandoned;
     private boolean isFailing;
     private boolean isLost;
 
@@ -74,9 +74,10 @@ final class Extensions {
 
     /** Continues with another time. Extends at once, because an extension with the former time may have come last. */
     void continueWith(long millis, BooleanSupplier abandoned) {
+        // At once, because the former object may be collected before the lane runs.
+        isAbandoned = abandoned;
         lane.execute(() -> {
             atMostMillis = millis;
-            isAbandoned = abandoned;
             send();
         });
     }

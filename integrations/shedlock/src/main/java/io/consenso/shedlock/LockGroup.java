@@ -29,6 +29,7 @@ final class LockGroup {
     private final GroupCalls group;
     private final Host host;
     private final Executor afterPause;
+    private final long createdNanos;
     private final Semaphore repeatedUnlocks = new Semaphore(REPEATED_UNLOCKS_MAX);
     private final AtomicReference<@Nullable Seen> history = new AtomicReference<>();
 
@@ -53,6 +54,7 @@ final class LockGroup {
         this.group = group;
         this.host = host;
         this.afterPause = afterPause;
+        createdNanos = host.nanoTime();
     }
 
     /**
@@ -106,6 +108,12 @@ final class LockGroup {
                 ? Long.MAX_VALUE
                 : TimeUnit.NANOSECONDS.toMillis(
                         host.nanoTime() - seen.followedNanos().getAsLong());
+    }
+
+    /** Returns whether the group was restored or recovered, and may have had a lock of this age before this object. */
+    boolean mayHaveRestored(long ageMillis) {
+        return position().identity().historyId() != 0
+                && ageMillis > TimeUnit.NANOSECONDS.toMillis(host.nanoTime() - createdNanos);
     }
 
     private GroupPosition position() {

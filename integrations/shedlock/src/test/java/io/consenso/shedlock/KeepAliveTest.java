@@ -7,6 +7,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.ConsensusException;
@@ -21,6 +25,7 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -34,6 +39,7 @@ import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests locks that the provider extends, and a client that follows a new history, in virtual time. */
 class KeepAliveTest {
@@ -236,5 +242,59 @@ class KeepAliveTest {
         node.run(held::unlock);
         simulation.run(ofSeconds(1));
         assertThat(lock(other, ZERO)).isPresent();
+    }
+
+    @Test
+    void aLockStaysAliveIfTheObjectsFromBeforeItsExtensionsAreCollected() {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> null);
+        SimpleLock held =
+                lock(new KeepAliveLockProvider(provider(), timer), ZERO).orElseThrow();
+        Runnable extension = timer.getQueue().element();
+        node.run(() -> {
+            extension.run();
+            extension.run();
+            System.gc();
+        });
+        assertLockedFor(65);
+        node.run(held::unlock);
+    }
+
+    @Test
+    void aRareJobThatIsSkippedForANewHistoryIsLogged() {
+        LockProvider provider = provider();
+        assertThat(lock(provider, ZERO)).isPresent();
+        history = new GroupIdentity(1, 7);
+        simulation.run(Duration.ofDays(1));
+        assertThat(logOfSkip(provider)).singleElement().asString().contains("'job'", "new history");
+    }
+
+    @Test
+    void aJobThatIsSkippedForALockFromABackupIsLogged() {
+        assertThat(lock(provider(), ZERO)).isPresent();
+        simulation.run(ofSeconds(5));
+        assertThat(logOfSkip(provider())).isEmpty();
+
+        history = new GroupIdentity(1, 7);
+        LockProvider restarted = provider();
+        assertThat(logOfSkip(restarted)).singleElement().asString().contains("'job'", "restored");
+
+        simulation.run(AT_MOST);
+        assertThat(lock(provider(), ZERO)).isPresent();
+        assertThat(logOfSkip(restarted)).isEmpty();
+    }
+
+    private List<String> logOfSkip(LockProvider provider) {
+        Logger logger = (Logger) LoggerFactory.getLogger(ConsensoLockProvider.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            assertThat(lock(provider, ZERO)).isEmpty();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+        }
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }
