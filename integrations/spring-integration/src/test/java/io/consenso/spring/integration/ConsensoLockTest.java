@@ -202,6 +202,9 @@ class ConsensoLockTest extends OnRealGroup {
         }
         assertThat(group.member(2).lock("7").tryAcquire(Duration.ofMinutes(1)).get())
                 .isEmpty();
+        // Released builds use this name for both keys, so a rolling upgrade needs it for both.
+        String hashed = "sha256:366c984ddc8ad95e4ce6d1faa68505edbfe8a7839caa2457c37be03189467a1c";
+        assertThat(here.obtain(hashed)).isEqualTo(here.obtain(path + 1)).hasToString("the lock '" + hashed + "'");
         assertThatIllegalArgumentException().isThrownBy(() -> here.obtain(new int[0]));
     }
 }

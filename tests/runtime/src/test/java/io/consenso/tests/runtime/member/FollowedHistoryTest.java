@@ -113,4 +113,27 @@ class FollowedHistoryTest extends HistoryTest {
         failureOf(submit(OLD, "nor this one"));
         assertThat(texts(N2)).containsExactly("in the backup");
     }
+
+    @Test
+    void aClientThatHasMovedToTheOlderOfTwoRestoresEndsWhenOnlyTheNewerRuns() {
+        form();
+        restore();
+        run(5_000);
+        cluster.crash(N1);
+        restoreOn(N2);
+        cluster.await(submit(NEW, "in the newer"), SOON);
+        Client client = clients.get(NEW).followNewHistories();
+
+        cluster.crash(N2);
+        restart(N1);
+        assertThat(failureOf(submit(NEW, "waited"))).hasMessageContaining("may lack acknowledged commands");
+        cluster.await(submit(NEW, "in the older"), SOON);
+        assertThat(texts(N1)).containsExactly("in the backup", "in the older");
+
+        cluster.crash(N1);
+        restart(N2);
+        assertThat(failureOf(submit(NEW, "refused"))).hasMessageContaining("does not return");
+        assertThat(client.health().isLive()).isFalse();
+        assertThat(texts(N2)).containsExactly("in the backup", "in the newer");
+    }
 }
