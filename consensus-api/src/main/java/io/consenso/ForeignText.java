@@ -3,6 +3,8 @@
 package io.consenso;
 
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,14 @@ public final class ForeignText {
     public static String reason(Throwable error) {
         String message = error.getMessage();
         return line(message == null ? error.toString() : message);
+    }
+
+    /** Returns, as a safe line, the explanation that the runtime has added to an exception of the application. */
+    public static Optional<String> explanation(Throwable error) {
+        return Stream.of(error.getSuppressed())
+                .filter(ConsensusException.Halted.class::isInstance)
+                .findFirst()
+                .map(ForeignText::reason);
     }
 
     /**

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.replica;
 
-import io.consenso.ConsensusException;
+import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Storage;
@@ -42,14 +42,9 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
         return Stream.concat(first.stream(), second.stream()).reduce((left, right) -> left + "; " + right);
     }
 
-    /** The runtime adds its explanation to an exception of the application as a suppressed one. */
     private static String describe(Throwable fault) {
         return "halted: " + fault
-                + Stream.of(fault.getSuppressed())
-                        .filter(ConsensusException.Halted.class::isInstance)
-                        .findFirst()
-                        .map(note -> "; " + note.getMessage())
-                        .orElse("");
+                + ForeignText.explanation(fault).map(note -> "; " + note).orElse("");
     }
 
     Optional<String> damage() {

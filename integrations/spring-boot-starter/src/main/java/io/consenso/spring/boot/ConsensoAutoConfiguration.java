@@ -5,6 +5,7 @@ package io.consenso.spring.boot;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.coordination.service.CoordinationOptions;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -19,6 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -34,11 +36,15 @@ public final class ConsensoAutoConfiguration {
 
     @Bean
     static GroupBeans consensoGroupBeans(ConfigurableApplicationContext context) {
-        PropertyNames.check(context.getEnvironment());
-        StrayMembers.check(context.getEnvironment());
-        YamlScalars.check(context.getEnvironment());
-        IgnoredSettings.check(context.getEnvironment(), Mode.of(context.getEnvironment(), context.getBeanFactory()));
-        return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), context.getEnvironment());
+        ConfigurableEnvironment environment = context.getEnvironment();
+        List<Setting> settings = Setting.allOf(environment);
+        PropertyNames.check(settings);
+        StrayMembers.check(environment);
+        YamlScalars.check(settings);
+        Mode mode = Mode.of(environment, context.getBeanFactory());
+        IgnoredSettings.check(environment, settings, mode);
+        mode.requireNoneMisplaced(environment, settings);
+        return new GroupBeans((DefaultListableBeanFactory) context.getBeanFactory(), environment, mode);
     }
 
     @Bean

@@ -158,10 +158,12 @@ record ConsensoProperties(
      * Locks, leader latches, counters and maps.
      *
      * @param enabled Whether to add the group 'coordination' and the Coordination bean.
+     * @param group Name of that group, if the application needs 'coordination' for one of its own. The same on all members and clients, and at every start.
      * @param lease How long the group must not hear from this process before it loses its locks.
      */
     record Coordination(
             @DefaultValue("true") boolean enabled,
+            @DefaultValue("coordination") String group,
             @DefaultValue("10s") Duration lease) {}
 
     /**
@@ -172,11 +174,14 @@ record ConsensoProperties(
     record Leader(@DefaultValue List<String> roles) {}
 
     /**
-     * The lock provider for ShedLock. Its auto-configuration reads this from the environment.
+     * The lock provider for ShedLock. Its auto-configuration reads these from the environment.
      *
+     * @param group Name of its group, if the application needs 'shedlock' for one of its own. The same on all members and clients, and at every start.
      * @param keepAlive Whether a lock is extended until its job ends. lockAtMostFor then only says how long it outlasts a process that has failed.
      */
-    record Shedlock(@DefaultValue("false") boolean keepAlive) {}
+    record Shedlock(
+            @DefaultValue("shedlock") String group,
+            @DefaultValue("false") boolean keepAlive) {}
 
     /**
      * TLS. Its auto-configuration reads these from the environment.

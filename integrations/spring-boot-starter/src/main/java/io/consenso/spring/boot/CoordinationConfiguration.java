@@ -11,12 +11,13 @@ import io.consenso.coordination.service.CoordinationOptions;
 import io.consenso.runtime.Replica;
 import java.util.Optional;
 import java.util.UUID;
-import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 
 /** Adds the group {@code coordination} and its client. */
@@ -24,10 +25,11 @@ import org.springframework.context.annotation.Lazy;
 @Conditional(Switches.OnCoordination.class)
 @ConditionalOnMissingBean(Coordination.class)
 final class CoordinationConfiguration {
-    private static final String GROUP = "coordination";
+    /** The handle of the group, which a property may rename. */
+    private static final String CALLS = "consensoCoordinationMachine.calls";
 
     @Bean(defaultCandidate = false)
-    @ReplicatedGroup(GROUP)
+    @ReplicatedGroup("coordination")
     CoordinationMachine consensoCoordinationMachine() {
         return new CoordinationMachine();
     }
@@ -39,16 +41,14 @@ final class CoordinationConfiguration {
 
     @Bean
     @Lazy
+    @DependsOn(CALLS)
     Session consensoCoordinationSession(
-            @Qualifier(GROUP) GroupCalls calls,
-            GroupBeans beans,
-            ConsensoProperties properties,
-            LockRelease release,
-            Groups groups) {
+            BeanFactory factory, GroupBeans beans, ConsensoProperties properties, LockRelease release, Groups groups) {
+        GroupCalls calls = factory.getBean(CALLS, GroupCalls.class);
         CoordinationOptions options = new CoordinationOptions(
                 owner(calls, properties), properties.coordination().lease());
         Coordination coordination = calls instanceof Replica replica
-                ? Coordination.on(replica, (CoordinationMachine) beans.machine(GROUP), options)
+                ? Coordination.on(replica, (CoordinationMachine) beans.machine(replica.group()), options)
                 : Coordination.on((Client) calls, options);
         groups.watch(coordination::health);
         return new Session(coordination, () -> release.close(coordination, groups, properties.shutdownTimeout()));

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -30,6 +31,7 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
@@ -39,9 +41,16 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
     /** The bean that owns all replicas or clients. */
     static final String GROUPS = "consensoGroups";
 
+    private static final Logger LOG = ForeignText.logger(GroupBeans.class);
     private static final int NAME_LENGTH_MAX = 128;
 
+    /** The state machines of the starter, with the properties that rename their groups. */
+    private static final Map<String, String> NAME_PROPERTIES = Map.of(
+            "consensoCoordinationMachine", "consenso.coordination.group",
+            "consensoShedLockMachine", "consenso.shedlock.group");
+
     private final DefaultListableBeanFactory beans;
+    private final Environment environment;
     private final Mode mode;
     private final Map<String, String> machines = new TreeMap<>();
     private final Map<String, String> schemas = new TreeMap<>();
@@ -49,9 +58,10 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
 
     private record Start(Thread thread, CompletableFuture<GroupCalls> handle) {}
 
-    GroupBeans(DefaultListableBeanFactory beans, Environment environment) {
+    GroupBeans(DefaultListableBeanFactory beans, Environment environment, Mode mode) {
         this.beans = beans;
-        mode = Mode.of(environment, beans);
+        this.environment = environment;
+        this.mode = mode;
     }
 
     Mode mode() {
@@ -69,10 +79,16 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return definition(bean).map(RootBeanDefinition::isDefaultCandidate).orElse(true);
     }
 
+    /** Returns the property that has changed the name of this group of the starter. */
+    Optional<String> renamingProperty(String group) {
+        return Optional.ofNullable(NAME_PROPERTIES.get(machineBean(group)))
+                .filter(property -> !PropertyNames.defaultOf(property).equals(group));
+    }
+
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         for (String bean : beans.getBeanNamesForType(ReplicatedState.class, true, false)) {
-            add(machines, declaredName(bean).orElse(bean), bean);
+            add(machines, configuredName(bean).or(() -> declaredName(bean)).orElse(bean), bean);
         }
         for (String bean : beans.getBeanNamesForType(Schema.class, true, false)) {
             declaredName(bean).ifPresent(group -> add(schemas, group, bean));
@@ -95,6 +111,14 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
                 : Optional.empty();
     }
 
+    private Optional<String> configuredName(String bean) {
+        return Optional.ofNullable(NAME_PROPERTIES.get(bean))
+                .flatMap(property -> Optional.ofNullable(
+                        Binder.get(environment).bind(property, String.class).orElse(null)))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty());
+    }
+
     private Optional<String> declaredName(String bean) {
         return definition(bean)
                 .map(RootBeanDefinition::getResolvedFactoryMethod)
@@ -108,16 +132,25 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         if (other != null) {
             throw new StartFailure(
                     "The beans '" + other + "' and '" + bean + "' both belong to the group '" + group + "'.",
-                    "Give one of them another name with @ReplicatedGroup.");
+                    collisionRemedy(NAME_PROPERTIES.containsKey(bean) ? bean : other));
         } else if (group.isBlank() || group.length() > NAME_LENGTH_MAX || group.contains("${")) {
             throw new StartFailure(
                     "The group of the bean '" + bean + "' has the name " + ForeignText.quoted(group) + ".",
-                    "Give it a name of 1 to " + NAME_LENGTH_MAX
-                            + " characters, and no placeholder, with @ReplicatedGroup.");
+                    "Give it a name of 1 to " + NAME_LENGTH_MAX + " characters, and no placeholder, with "
+                            + NAME_PROPERTIES.getOrDefault(bean, "@ReplicatedGroup") + ".");
         } else if (!definition(bean).map(RootBeanDefinition::isSingleton).orElse(true)) {
             throw new StartFailure(
                     "The bean '" + bean + "' belongs to a group, but is no singleton.", "Remove its scope.");
         }
+    }
+
+    private static String collisionRemedy(String bean) {
+        String property = NAME_PROPERTIES.get(bean);
+        return "Give one of them another name with @ReplicatedGroup."
+                + (property == null
+                        ? ""
+                        : " If the group of the starter has never run under this name, you can rename it instead: set "
+                                + property + " on all members and clients.");
     }
 
     private void defineHandles(String group) {
@@ -134,6 +167,19 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         // The members of a remote client need not have the groups of the starter, as long as nothing uses them.
         definition.setLazyInit(mode == Mode.CLIENT && !isOfApplication(group));
         register(calls, group, definition);
+        String machineBean = machines.get(group);
+        if (machineBean != null && NAME_PROPERTIES.containsKey(machineBean)) {
+            beans.registerAlias(calls, machineBean + ".calls");
+            if (schemas.containsKey(group)) {
+                // A remote client works as long as it uses only the Schema.
+                LOG.warn(
+                        "The beans '{}' and '{}' both belong to the group '{}'. {}",
+                        schemas.get(group),
+                        machineBean,
+                        group,
+                        collisionRemedy(machineBean));
+            }
+        }
         typeArguments(group).ifPresent(types -> defineTyped(group, calls, types));
         if (mode == Mode.TEST) {
             definition(machineBean(group)).ifPresent(machine -> defineCopies(group, machine));

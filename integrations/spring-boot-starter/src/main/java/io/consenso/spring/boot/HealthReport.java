@@ -8,12 +8,11 @@ import io.consenso.Status;
 import io.consenso.runtime.Node;
 import io.consenso.runtime.Replica;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The health in a form for both versions of Actuator.
@@ -37,14 +36,13 @@ record HealthReport(String status, Map<String, Object> details) {
     }
 
     /** The problem of a user of the groups changes no status, because the replicas still answer. */
-    static HealthReport of(String mode, Node node, Health health, List<Supplier<Health>> users) {
+    static HealthReport of(String mode, Node node, Health health, Stream<Health> users) {
         Map<String, Object> groups = new TreeMap<>();
         node.groups().forEach((name, replica) -> groups.put(name, details(replica)));
         String status = !health.isLive() ? "DOWN" : health.isReady() ? "UP" : "OUT_OF_SERVICE";
         Map<String, Object> details =
                 new TreeMap<>(Map.of("mode", mode, "id", node.self().value(), "groups", groups));
-        users.stream()
-                .flatMap(user -> user.get().problem().stream())
+        users.flatMap(user -> user.problem().stream())
                 .findFirst()
                 .ifPresent(problem -> details.put("problem", problem));
         return new HealthReport(status, details);

@@ -34,15 +34,15 @@ final class IgnoredSettings {
     private final List<Setting> settings;
     private final Set<String> faults = new TreeSet<>();
 
-    private IgnoredSettings(ConfigurableEnvironment environment, Mode mode) {
+    private IgnoredSettings(ConfigurableEnvironment environment, List<Setting> settings, Mode mode) {
         this.environment = environment;
         this.mode = mode;
         isInMemoryByChoice = mode.isInMemoryByChoice(environment);
-        settings = Setting.allOf(environment);
+        this.settings = settings;
     }
 
-    static void check(ConfigurableEnvironment environment, Mode mode) {
-        new IgnoredSettings(environment, mode).check();
+    static void check(ConfigurableEnvironment environment, List<Setting> settings, Mode mode) {
+        new IgnoredSettings(environment, settings, mode).check();
     }
 
     private void check() {
@@ -102,7 +102,7 @@ final class IgnoredSettings {
         }
         String value = value(key).filter(text -> !text.isBlank()).orElse(PropertyNames.defaultOf(key));
         boolean isOn = Words.asSwitch(value).orElse(!value.isEmpty());
-        return written.get().equals(isOn != setting.words().contains("no"));
+        return written.get().equals(isOn != setting.dashedWords().contains("no"));
     }
 
     private boolean isInPlaceholder(Setting setting) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
-import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.Health;
 import io.consenso.PathText;
@@ -36,13 +35,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** The replicas of a member, with its port and its data directory. */
-final class MemberGroups implements Groups {
+final class MemberGroups extends Groups {
     private static final Logger LOG = ForeignText.logger(MemberGroups.class);
 
     private final ReplicaSettings settings;
@@ -64,10 +61,6 @@ final class MemberGroups implements Groups {
     private volatile boolean hadFormedGroup;
 
     /** Checks all properties before it opens anything. */
-    private final List<Supplier<Health>> users = new CopyOnWriteArrayList<>();
-
-    private volatile Duration spentOnShutdown = Duration.ZERO;
-
     MemberGroups(
             ReplicaSettings settings,
             NetworkSettings networkSettings,
@@ -167,7 +160,18 @@ final class MemberGroups implements Groups {
         List<String> added = beans.names().stream()
                 .filter(group -> beans.isOfApplication(group) && !stored.contains(group))
                 .toList();
-        if (!unused.isEmpty() && !added.isEmpty()) {
+        Optional<String> moved = beans.names().stream()
+                .filter(group -> !stored.contains(group))
+                .flatMap(group -> beans.renamingProperty(group).stream())
+                .findFirst();
+        if (!unused.isEmpty() && moved.isPresent()) {
+            throw new StartFailure(
+                    data + " has the data of the groups " + unused + ", which have no state machine, and " + moved.get()
+                            + " names a new group. Its locks would not exclude those of the former one.",
+                    "Leave " + moved.get()
+                            + " as it was. If the old groups are given up, stop all processes that use them,"
+                            + " and set consenso.retired-groups=" + String.join(",", unused) + ".");
+        } else if (!unused.isEmpty() && !added.isEmpty()) {
             throw new StartFailure(
                     data + " has the data of the groups " + unused + ", which have no state machine. The groups "
                             + added + " would begin empty.",
@@ -199,13 +203,13 @@ final class MemberGroups implements Groups {
         } catch (IOException | IllegalArgumentException e) {
             throw failure(group, e);
         } catch (RuntimeException e) {
-            throw explanation(e).isPresent() ? failure(group, e) : e;
+            throw ForeignText.explanation(e).isPresent() ? failure(group, e) : e;
         }
     }
 
     private StartFailure failure(String group, Exception cause) {
         String cannotStart = "The group '" + group + "' cannot start: ";
-        Optional<String> ofStateMachine = explanation(cause);
+        Optional<String> ofStateMachine = ForeignText.explanation(cause);
         if (ofStateMachine.isPresent()) {
             // The report of Boot has no stack trace.
             LOG.error("The state machine of the group '{}' cannot load its state", group, cause);
@@ -227,14 +231,6 @@ final class MemberGroups implements Groups {
                         + data
                         + " was created. To change the members or to begin from a backup, use consenso.autopilot.members.",
                 cause);
-    }
-
-    /** Returns what the runtime has added to an exception of the state machine. */
-    private static Optional<String> explanation(Exception failure) {
-        return Stream.of(failure.getSuppressed())
-                .filter(ConsensusException.Halted.class::isInstance)
-                .findFirst()
-                .map(ForeignText::reason);
     }
 
     @SuppressWarnings("deprecation") // for consenso.replace-lost-storage
@@ -297,17 +293,7 @@ final class MemberGroups implements Groups {
 
     @Override
     public HealthReport report() {
-        return HealthReport.of("member", node, probe(), users);
-    }
-
-    @Override
-    public void watch(Supplier<Health> user) {
-        users.add(user);
-    }
-
-    @Override
-    public void shortenClose(Duration spent) {
-        spentOnShutdown = spent;
+        return HealthReport.of("member", node, probe(), healthOfUsers());
     }
 
     @Override
@@ -319,7 +305,7 @@ final class MemberGroups implements Groups {
         Shutdown.close(
                 autopilots,
                 this::closeNode,
-                leaving.plus(settings.properties().shutdownTimeout()).minus(spentOnShutdown));
+                leftOf(leaving.plus(settings.properties().shutdownTimeout())));
     }
 
     private void closeNode() throws IOException {

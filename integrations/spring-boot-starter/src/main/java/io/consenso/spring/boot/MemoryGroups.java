@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -27,7 +26,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /** Members that run in this process, without a disk or a port. The first one is the application. */
-final class MemoryGroups implements Groups {
+final class MemoryGroups extends Groups {
     private static final Logger LOG = ForeignText.logger(MemoryGroups.class);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -37,8 +36,6 @@ final class MemoryGroups implements Groups {
     private final MemoryNetwork network;
     private final List<Node> nodes = new ArrayList<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
-    private final List<Supplier<Health>> users = new CopyOnWriteArrayList<>();
-    private volatile Duration spentOnShutdown = Duration.ZERO;
 
     MemoryGroups(List<PeerId> members, ReplicaSettings settings) {
         this.settings = settings;
@@ -147,24 +144,13 @@ final class MemoryGroups implements Groups {
 
     @Override
     public HealthReport report() {
-        return HealthReport.of("local", node(), probe(), users);
-    }
-
-    @Override
-    public void watch(Supplier<Health> user) {
-        users.add(user);
-    }
-
-    @Override
-    public void shortenClose(Duration spent) {
-        spentOnShutdown = spent;
+        return HealthReport.of("local", node(), probe(), healthOfUsers());
     }
 
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            Shutdown.close(
-                    nodes, network, settings.properties().shutdownTimeout().minus(spentOnShutdown));
+            Shutdown.close(nodes, network, leftOf(settings.properties().shutdownTimeout()));
         }
     }
 }

@@ -57,7 +57,6 @@ enum Mode {
         if (this != LOCAL || Boolean.TRUE.equals(local)) {
             return;
         }
-        Setting.allOf(environment).forEach(Mode::requireNotMisplaced);
         CloudPlatform platform = CloudPlatform.getActive(environment);
         if (local != null) {
             throw notLocal("consenso.local is false");
@@ -68,7 +67,16 @@ enum Mode {
         }
     }
 
-    /** Throws if a key of a cluster is indented below another section, or has the prefix of the artifacts. */
+    /**
+     * Throws if this is the local mode only because a key of a cluster is indented below another section, or has the prefix
+     * of the artifacts.
+     */
+    void requireNoneMisplaced(Environment environment, List<Setting> settings) {
+        if (this == LOCAL && !isInMemoryByChoice(environment)) {
+            settings.forEach(Mode::requireNotMisplaced);
+        }
+    }
+
     private static void requireNotMisplaced(Setting setting) {
         String text = ("." + setting.key()).replace(".consensus.", ".consenso.");
         for (String key : OF_A_CLUSTER) {

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.core.env.Environment;
 
 /** Has the keys of {@link ConsensoProperties}, and finds other keys under {@code consenso}. Boot would ignore them. */
 final class PropertyNames {
@@ -80,9 +79,9 @@ final class PropertyNames {
     }
 
     /** Checks files and arguments. {@link IgnoredSettings} checks the sources that other programs use too. */
-    static void check(Environment environment) {
+    static void check(List<Setting> settings) {
         Set<String> faults = new TreeSet<>();
-        for (Setting setting : Setting.allOf(environment)) {
+        for (Setting setting : settings) {
             if (!setting.isShared() && setting.isUnderPrefix()) {
                 fault(setting).ifPresent(faults::add);
             }

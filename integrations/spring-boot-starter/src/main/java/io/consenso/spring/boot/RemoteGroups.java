@@ -23,15 +23,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /** The clients of a process that is no member. They share one transport. */
-final class RemoteGroups implements Groups {
+final class RemoteGroups extends Groups {
     private static final Logger LOG = ForeignText.logger(RemoteGroups.class);
     private static final String ADDRESSES = "consenso.client.addresses";
     private static final String REMEDY =
@@ -45,8 +43,6 @@ final class RemoteGroups implements Groups {
     private final Transport transport;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
-    private final List<Supplier<Health>> users = new CopyOnWriteArrayList<>();
-    private volatile Duration spentOnShutdown = Duration.ZERO;
 
     /** The last question for the groups of the members. The transport allows one at a time. Guarded by this. */
     private CompletableFuture<SortedSet<String>> listing = CompletableFuture.completedFuture(new TreeSet<>());
@@ -82,11 +78,6 @@ final class RemoteGroups implements Groups {
             Client client = Client.open(transport, name, options);
             return followsNewHistories ? client.followNewHistories() : client;
         });
-    }
-
-    @Override
-    public void watch(Supplier<Health> user) {
-        users.add(user);
     }
 
     @Override
@@ -131,8 +122,7 @@ final class RemoteGroups implements Groups {
     }
 
     private Stream<Health> healths() {
-        return Stream.concat(
-                clients.values().stream().map(Client::health), users.stream().map(Supplier::get));
+        return Stream.concat(clients.values().stream().map(Client::health), healthOfUsers());
     }
 
     /** An idle client learns of a new history only from a request. */
@@ -162,14 +152,9 @@ final class RemoteGroups implements Groups {
     }
 
     @Override
-    public void shortenClose(Duration spent) {
-        spentOnShutdown = spent;
-    }
-
-    @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
-            Shutdown.close(List.copyOf(clients.values()), transport, shutdownTimeout.minus(spentOnShutdown));
+            Shutdown.close(List.copyOf(clients.values()), transport, leftOf(shutdownTimeout));
         }
     }
 }

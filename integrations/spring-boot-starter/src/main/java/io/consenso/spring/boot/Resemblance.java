@@ -101,13 +101,13 @@ record Resemblance(Kind kind, List<String> keys) {
         if (section != null) {
             return new Resemblance(Kind.SWITCH, List.of(section));
         }
-        List<String> words = List.of(setting.key().toString().split("[.-]", -1));
+        List<String> words = setting.dashedWords();
         String core = words.stream().filter(word -> !FILLERS.contains(word)).collect(Collectors.joining());
         List<String> named = PropertyNames.all().stream()
                 .filter(key ->
                         Setting.letters(key.substring(key.lastIndexOf('.'))).equals(core))
-                // Images and build scripts have CONSENSO_VERSION.
-                .filter(key -> !key.endsWith(".version"))
+                // Images and build scripts have CONSENSO_VERSION and CONSENSO_GROUP_NAME.
+                .filter(key -> !key.endsWith(".version") && !key.endsWith(".group"))
                 .toList();
         if (!named.isEmpty()) {
             return new Resemblance(

@@ -88,6 +88,11 @@ record Setting(
                 .toList();
     }
 
+    /** Returns the parts of the key, which is also split at its dashes. */
+    List<String> dashedWords() {
+        return List.of(key().toString().split("[.-]", -1));
+    }
+
     String lettersFrom(int word) {
         List<String> words = words();
         return String.join("", words.subList(word, words.size()));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.spring.boot;
 
+import io.consenso.Internal;
 import io.consenso.Words;
 import java.util.Optional;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -12,11 +13,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Reads switches before the properties are bound. For {@code @ConditionalOnProperty}, all but "false" would be on. */
-final class Switches {
+@Internal
+public final class Switches {
     private Switches() {}
 
-    /** Returns empty if the property is missing or blank. */
-    static Optional<Boolean> find(Environment environment, String property) {
+    /** Returns empty if the property is missing or blank. Fails the start if it is no switch. */
+    public static Optional<Boolean> find(Environment environment, String property) {
         return Optional.ofNullable(
                         Binder.get(environment).bind(property, String.class).orElse(null))
                 .filter(text -> !text.isBlank())

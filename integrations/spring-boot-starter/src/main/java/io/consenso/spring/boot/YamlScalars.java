@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.origin.TextResourceOrigin;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
 
@@ -26,10 +25,10 @@ final class YamlScalars {
 
     private YamlScalars() {}
 
-    static void check(Environment environment) {
+    static void check(List<Setting> settings) {
         // Boot takes a value, or all items of a list, from the first source that has the key.
         Map<String, String> deciding = new HashMap<>();
-        for (Setting setting : Setting.allOf(environment)) {
+        for (Setting setting : settings) {
             String source = setting.source().getName();
             setting.boundKey()
                     .filter(key -> deciding.computeIfAbsent(key, any -> source).equals(source))

@@ -212,7 +212,7 @@ class ConfigurationTest {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().addFirst(first);
         environment.getPropertySources().addLast(new MapPropertySource("more", more));
-        PropertyNames.check(environment);
+        PropertyNames.check(Setting.allOf(environment));
         return Binder.get(environment).bindOrCreate("consenso", ConsensoProperties.class);
     }
 

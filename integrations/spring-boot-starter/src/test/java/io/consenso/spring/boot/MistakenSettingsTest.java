@@ -84,6 +84,7 @@ class MistakenSettingsTest {
             variable | CONSENSO_COORDINATION=off            | CONSENSO_COORDINATION           | consenso.coordination.enabled?
             variable | CONSENSO_FOUNDING=disabled           | CONSENSO_FOUNDING               | consenso.autopilot.founding?
             system   | consenso.founding=false              | consenso.founding               | consenso.autopilot.founding?
+            system   | consenso.no-founding=true            | consenso.no-founding            | consenso.autopilot.founding?
             system   | consenso.serves.clients=true         | consenso.serves.clients         | consenso.serves-clients?
             yaml     | consenso.election-timeout: 2         | consenso.election-timeout       | write 2s, or 2ms
             variable | CONSENSO_REQUEST_TIMEOUT=60          | consenso.request-timeout        | write 60s
@@ -139,6 +140,8 @@ class MistakenSettingsTest {
             variable | CONSENSO_ENGINE_PORT=tcp://host:1;CONSENSO_LOCAL_SERVICE_HOST=host;CONSENSO_CLUSTER_1=a
             variable | CONSENSO_AT=one:1;CONSENSO_GROUP=g;CONSENSO_TLS=/tls;CONSENSO_TIMEOUT=5;CONSENSO=/bin/consenso
             variable | CONSENSO_HOME=/opt;CONSENSO_VERSION=0.4.0;CONSENSO_DATABASE_URL=x;CONSENSO_FOUNDING=
+            variable | CONSENSO_GROUP_NAME=shop
+            system   | consenso.group=shop;consenso.no-founding=false
             variable | CONSENSO_AUTOPILOT_LEAVE_TIMEOUT=1s;CONSENSO_LEADER_ROLES_0=a;CONSENSO_RETIREDGROUPS_0_=b
             system   | consenso.seed=1;consenso.seeds.percent=10;consenso.files=/tmp;consenso.version=0.4.0
             yaml     | consent.id: 1;consents.data: x;consenso-ui.id: 2;consenso2.data: x;consensus.engine: mine

@@ -7,14 +7,15 @@ import io.consenso.shedlock.ConsensoLockProvider;
 import io.consenso.shedlock.ShedLockMachine;
 import io.consenso.spring.boot.ConsensoAutoConfiguration;
 import io.consenso.spring.boot.ReplicatedGroup;
+import io.consenso.spring.boot.Switches;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.env.Environment;
 
 /** Adds the group {@code shedlock} and a {@link LockProvider} on it, unless the application has another provider. */
@@ -23,22 +24,23 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(ConsensoAutoConfiguration.class)
 @ConditionalOnMissingBean(LockProvider.class)
 public final class ShedLockAutoConfiguration {
-    private static final String GROUP = "shedlock";
+    /** The handle of the group, which a property may rename. */
+    private static final String CALLS = "consensoShedLockMachine.calls";
 
     ShedLockAutoConfiguration() {}
 
     @Bean(defaultCandidate = false)
-    @ReplicatedGroup(GROUP)
+    @ReplicatedGroup("shedlock")
     ShedLockMachine consensoShedLockMachine() {
         return new ShedLockMachine();
     }
 
     @Bean
-    ConsensoLockProvider consensoLockProvider(@Qualifier(GROUP) GroupCalls group, Environment environment) {
-        ConsensoLockProvider provider = new ConsensoLockProvider(group);
-        boolean keepsAlive = Binder.get(environment)
-                .bind("consenso.shedlock.keep-alive", Boolean.class)
-                .orElseGet(() -> false);
+    @DependsOn(CALLS)
+    ConsensoLockProvider consensoLockProvider(BeanFactory beans, Environment environment) {
+        ConsensoLockProvider provider = new ConsensoLockProvider(beans.getBean(CALLS, GroupCalls.class));
+        boolean keepsAlive =
+                Switches.find(environment, "consenso.shedlock.keep-alive").orElse(false);
         return keepsAlive ? provider.withKeepAlive() : provider;
     }
 }

@@ -3,6 +3,7 @@
 package io.consenso.spring.boot.tls;
 
 import io.consenso.spring.boot.NettyOptionsCustomizer;
+import io.consenso.spring.boot.Switches;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -25,9 +26,8 @@ public final class TlsAutoConfiguration {
     /** Has no condition: one that does not match, as for a bundle with the name "false", would leave plain TCP. */
     @Bean
     NettyOptionsCustomizer consensoTls(Environment environment, ObjectProvider<SslBundles> bundles) {
-        Binder binder = Binder.get(environment);
-        String name = binder.bind(BUNDLE, String.class).orElse(null);
-        boolean anonymous = binder.bind(ANONYMOUS_CLIENTS, Boolean.class).orElse(false);
+        String name = Binder.get(environment).bind(BUNDLE, String.class).orElse(null);
+        boolean anonymous = Switches.find(environment, ANONYMOUS_CLIENTS).orElse(false);
         return options -> {
             if (name != null) {
                 options.tlsKeys(new BundleKeys(having(name, bundles.getIfAvailable()), name, anonymous));
