@@ -22,6 +22,9 @@ import java.util.Optional;
  * The acceptor of a replica: gives promises and votes, and stores them durably (Paxos Made Simple, 2.2). It accepts
  * every proposal whose ballot is not below its promise, with the slots in any order. When a proposer prepares a higher
  * ballot, the acceptor reports its votes.
+ *
+ * <p>While a {@code Promise} waits for the disk, the acceptor keeps only the newest {@code Prepare}, and answers it
+ * afterwards.
  */
 final class Acceptor {
     private final Node node;

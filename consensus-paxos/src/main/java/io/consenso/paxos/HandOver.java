@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /**
  * Hands leadership over to another voter. The leader refuses new commands, waits until its proposals are chosen, and
  * then asks the voter to start phase 1. If the voter does not lead within an election timeout, the leader goes on.
+ *
+ * <p>The leader ends its lease before it sends {@code TakeOver}. The successor must be a voter with data that answers
+ * and needs no snapshot. It skips {@code Polling}, and the voters ignore the leases that they have granted.
  */
 final class HandOver {
     private final Node node;

@@ -21,6 +21,17 @@ import java.util.TreeSet;
 /**
  * Phase 2: leads the group until another replica prepares a higher ballot. The leader first completes all slots in
  * which earlier leaders may have proposed. Then it proposes commands, in many slots at once, and counts the votes.
+ *
+ * <p>A leader prepares a higher ballot itself in these cases:
+ *
+ * <ul>
+ *   <li>It gets a {@code Nack} while a Q2 still answers. This lets a replica that returns with a high ballot join
+ *       again. The leader does not do this twice in a row, and a replica that loses such duels waits twice as long each
+ *       time, up to a limit.
+ *   <li>A peer has lost its storage, and with it a promise that the leader had counted.
+ *   <li>A late promise reported chosen slots, and the leader has not learned them within two election timeouts. Their
+ *       sender may have failed.
+ * </ul>
  */
 final class Leading extends Phase {
     private final Optional<PeerId> self;

@@ -6,6 +6,8 @@ package io.consenso.paxos;
  * Chooses how many bytes of entries to request at once, and how long to wait for the answer. A request may cover
  * several messages, because a replica must catch up faster than the leader writes. It gets smaller when the answer
  * takes long, because heartbeats wait behind the answer.
+ *
+ * <p>If long answers arrive twice, the replica waits longer before it repeats a request.
  */
 final class LearnWindow {
     private static final int MESSAGES_MAX = 16;

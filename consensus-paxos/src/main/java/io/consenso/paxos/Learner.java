@@ -29,6 +29,10 @@ import java.util.TreeSet;
  * Learns which values are chosen (Paxos Made Simple, 2.3). There are three sources: the leader counts the votes of a
  * quorum; the leader of a ballot reports a slot as chosen, and the record here has the same ballot; or a peer sends the
  * value, as an entry or in a snapshot. The learner also requests missing values from peers, and answers their requests.
+ *
+ * <p>A peer that has compacted its log offers its snapshot. The replica still asks the others, and gives up the
+ * snapshot if one of them has the entries. It changes the source of a snapshot only if the source has lost its storage,
+ * or if the fetch fails.
  */
 final class Learner {
     private final Node node;

@@ -28,6 +28,13 @@ import java.util.Set;
  *   <li>The old voters may leave when enough new ones durably know all slots that the old ones have decided. Otherwise
  *       nobody could prove after a crash what is chosen there.
  * </ol>
+ *
+ * <p>At least one of the new voters in step 3 must have data. A witness counts only in place of a voter with data that
+ * has not voted for an election timeout.
+ *
+ * <p>An old voter can become leader until the change is complete, because the new ones may not know yet that they
+ * decide. After that, a leader without a vote hands over. Removed members receive messages for some more time, so that
+ * they learn of their removal.
  */
 final class MembershipProposer {
     /** The version of the library that knows members above {@link Ballot#EARLY_MEMBERS_MAX}. */

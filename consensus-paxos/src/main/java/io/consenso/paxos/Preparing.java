@@ -13,6 +13,9 @@ import java.util.Set;
 /**
  * Phase 1, once for all future slots. When a quorum has promised, this replica learns all values that these voters know
  * to be chosen. Then it becomes leader. Any voter can do this, even if its own log is behind.
+ *
+ * <p>A waiting candidate repeats {@code Prepare}, which delays other elections. It does so for one election timeout at
+ * most, and not while it needs a snapshot, because a replica that knows the log must be able to lead meanwhile.
  */
 final class Preparing extends Phase {
     private final Promises promises;

@@ -22,6 +22,17 @@ import java.util.OptionalLong;
 
 /**
  * Restores the state of a replica from its disk. The replica starts as a follower, even if it was the leader before.
+ *
+ * <p>It takes these steps:
+ *
+ * <ol>
+ *   <li>It reads the hard state. If there is none, the replica is new and draws an incarnation.
+ *   <li>It reads the records above the newest snapshot, and marks the unreadable ones as damaged. It skips those that
+ *       the storage has checked when it opened, unless a read has failed since then.
+ *   <li>It advances the chosen slot from the floor to the stored watermark, but stops at a hole or a damaged record. If
+ *       a snapshot ends later, it replaces the records up to its end.
+ *   <li>It raises the promise to the highest ballot of all records, including damaged ones.
+ * </ol>
  */
 final class Recovery {
     private Recovery() {}

@@ -11,7 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the proposals of one leader again that a voter has not voted for in time, one message after the other. */
+/**
+ * Sends the proposals of one leader again that a voter has not voted for in time, one message after the other.
+ *
+ * <p>If a voter does not vote in time, the leader repeats the proposal, less and less often. It first waits twice as
+ * long as the last vote of this voter took, but at least a heartbeat interval.
+ */
 final class Retransmission {
     private final Node node;
     private final Peers peers;

@@ -23,6 +23,10 @@ import java.util.OptionalLong;
 /**
  * Decides what takes the place of a vote that cannot be read. If a value was chosen with this vote, the new record has
  * that value, and at least the ballot in which it was chosen.
+ *
+ * <p>It copies the entry of one member if that member knows it to be chosen, or if its ballot is at least that of the
+ * lost vote. If that ballot is unknown, the promised one is used. If all other voters decide, it takes the highest
+ * vote. If there is none, it writes a no-op with a ballot below all others.
  */
 final class VoteReplacement {
     /** Below every ballot that a member issues. So any vote wins against such a record, as against a gap. */

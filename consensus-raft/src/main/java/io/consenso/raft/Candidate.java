@@ -14,6 +14,19 @@ import java.util.function.BiFunction;
  * Runs an election in two steps. First, a pre-vote asks the voters whether this replica could win; it does not change
  * the term (9.6). If a majority agrees, the candidate starts a new term and requests votes (3.4). If the timeout ends
  * before a majority has answered, the candidate starts again with a pre-vote.
+ *
+ * <p>When the connection to its leader closes, a follower starts an <em>early</em> pre-vote after 1/64 to 1/16 of the
+ * election timeout. If the leader is alive, the other voters refuse. Simultaneous candidates would split the votes, so
+ * an early candidate gives way once:
+ *
+ * <ul>
+ *   <li>A follower that grants a pre-vote postpones its own.
+ *   <li>If two requests cross, the candidate with the newer log continues. With equal logs, a hash of id and last index
+ *       decides.
+ * </ul>
+ *
+ * <p>The second rule also applies after two lost elections in a row, because on slow links random pauses often fail to
+ * separate two candidates. The one that gives way then waits for an election timeout.
  */
 final class Candidate extends RaftRole {
     /** After this many doublings, the pause after a refused vote is as long as an election timeout. */

@@ -18,6 +18,18 @@ import java.util.Set;
 /**
  * Decides what takes the place of an entry that cannot be read. The replica may have acknowledged it, so it follows only
  * a log that contains the entry if that is committed.
+ *
+ * <p>It copies the entry of one member in two cases. In both, the logs must also agree before the damage, unless the
+ * member has compacted that part.
+ *
+ * <ul>
+ *   <li>Both have the same term at this entry or at the next one, so it is the same entry.
+ *   <li>It is the last entry, and the member's log ends in this replica's stored term or a later one. The replica would
+ *       accept the entry from that leader.
+ * </ul>
+ *
+ * <p>If all other voters decide, it follows the most up-to-date log, and deletes the entries that this log lacks. It
+ * does so in a new term, because a leader that has removed itself was not asked, and may still count on the entry.
  */
 final class EntryReplacement {
     private final LostEntry lost;

@@ -6,7 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Performs the steps of a script, one after the other. */
+/**
+ * Performs the steps of a script, one after the other.
+ *
+ * <p>Empty founders cannot know of an earlier group, so the operator never lets them found a second one. The last
+ * founder that loses its disk starts with {@code join}. After the first commit, no replica starts with
+ * {@code formWithout}. Autopilots may found only until the first commit, or until the list of a founded group changes.
+ */
 final class Operator {
     private static final Duration RETRY = Duration.ofMillis(200);
 

@@ -17,7 +17,24 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** The cases of one subject, in families. Runs without faults, and with a new election, show its phases and messages. */
+/**
+ * The cases of one subject, in families. Runs without faults, and with a new election, show its phases and messages.
+ *
+ * <p>The families are:
+ *
+ * <ul>
+ *   <li>{@code single}: each fault from each phase on, for one phase or to the end.
+ *   <li>{@code replicas-2}, {@code replicas-3}, {@code mixed-2}, {@code mixed-3}: two or three faults of replicas, or
+ *       of all kinds, each for any phases in a row.
+ *   <li>{@code partitions}: a partition for each of three phases in a row. The last one stays.
+ *   <li>{@code leader-cut}, {@code leader-mute}: the same, but only n1 loses links, to at most half of the nodes.
+ *   <li>{@code leader-stall}: some replicas cannot store the entries of n1, each for its own reason.
+ *   <li>{@code outage}: one replica is down, then the power fails everywhere.
+ *   <li>{@code lost-disk}: a replica loses its disk. The only other one with the last entries may go down too.
+ *   <li>{@code split-disk}: the same, after these two were cut off for long enough to elect a leader.
+ *   <li>{@code returning-disk}: a replica loses its disk and gets it back later. Another one may be down.
+ * </ul>
+ */
 final class Space {
     static final List<String> FAMILIES = List.of(
             "single",

@@ -13,6 +13,24 @@ import java.util.stream.Stream;
 /**
  * Builds a script for each way to start, each first change of the members and each kind of voters. Each start ends with
  * the voters n1 to n3, or n1 to n4 with fixed quorums, and with n1 as the leader.
+ *
+ * <p>A name such as {@code late-join+replace+witness} begins with the way:
+ *
+ * <ul>
+ *   <li>{@code voters}, {@code auto}: all founders start with {@code voters}, or with an autopilot.
+ *   <li>{@code late}, {@code late-join}, {@code late-auto}: n1 and n2 have {@code formWithout(n3)}. Later, n3 starts
+ *       with {@code voters}, with {@code join} or with an autopilot.
+ *   <li>{@code late-removed}: the same, but n3 starts after its removal.
+ *   <li>{@code join}: n1 founds the group alone and adds the others.
+ *   <li>{@code restore}, {@code recover}: n1 continues a group with n5 from a backup or from its disk, and adds the
+ *       others. Meanwhile n5 keeps running.
+ *   <li>{@code migrate}, {@code upgrade}: all replicas restart with the hard state of storage format 1, or with that of
+ *       0.3.
+ * </ul>
+ *
+ * <p>The first change is {@code stay} (none), {@code grow}, {@code shrink} or {@code replace}. With {@code +witness},
+ * n2 is a witness. With {@code +flexible}, Multi-Paxos has four voters, an election quorum of 3 and a write quorum of 2.
+ * Combinations that the library refuses do not exist.
  */
 final class Starts {
     private static final PeerId FIRST = Nodes.peer(1);

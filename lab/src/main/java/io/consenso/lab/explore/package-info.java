@@ -20,6 +20,19 @@
  * the seeds, they also write on every replica in every phase. With the others, they write only in phases that last at
  * least 2 ms. With half of the seeds, the new replicas are 3 ms away from the founders. In a sixth of the cases, which
  * have bit 10 of the seed set, the state is on disk, queries use views, and commands emit events and set timers.
+ *
+ * <p>The checks make these exceptions:
+ *
+ * <ul>
+ *   <li>A voter does not count for the majority if its disk is empty, or if it is a late founder whose storage the
+ *       others do not know yet. A damaged voter counts only if it is the only one and all voters run with their disks.
+ *   <li>With a witness and several faults, the group must serve only if all voters with data are available.
+ *   <li>A script need not complete if no majority exists without a damaged replica. Without autopilots, it need not
+ *       complete after a fault has emptied a disk.
+ *   <li>Three halts are expected. A damaged replica halts if no other member has data. A replica of an older build
+ *       halts if the version rose while it was no member. An empty founder halts if it meets a restored group with
+ *       other voters.
+ * </ul>
  */
 @NullMarked
 package io.consenso.lab.explore;

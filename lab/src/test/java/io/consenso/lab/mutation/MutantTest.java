@@ -29,6 +29,17 @@ import org.junit.jupiter.api.Test;
  *   <li>{@code consenso.mutants.random} tests all mutants with the random runs of {@link TrialContract}, also those
  *       with a scenario, to measure what these runs find.
  * </ul>
+ *
+ * <p>Depending on the subclass and the mutant, one of these runs:
+ *
+ * <ul>
+ *   <li>Bare engines: for each seed, 70 random schedules of messages, checked by the invariants of the engine.
+ *   <li>Whole replicas: for each seed, one trial with two to five replicas and faults that need no operator. Some
+ *       subclasses add files, views, timers and a feed, failing codecs, RocksDB, or autopilots.
+ *   <li>Recipes: for each seed, one trial of {@code lab/simulate --recipes}.
+ *   <li>The explorer: one family of cases of one script, until a case fails.
+ *   <li>A scenario: one existing test of the engine or in {@code tests/runtime}.
+ * </ul>
  */
 abstract class MutantTest {
     private static final int BUDGET = Integer.getInteger("consenso.mutants.budget", 150);

@@ -22,6 +22,9 @@ import java.util.Map;
 /**
  * Executes requests on the primary in passive replication. Executes only requests that are next in their sessions, and
  * leaves out those that a session has already applied. Changes neither the state nor the sessions. Apply lane only.
+ *
+ * <p>The <em>base</em> of an entry is the index of the last entry that applied a command or ended a session. It has no
+ * epoch, because Multi-Paxos replicas can store one chosen entry with different ballots.
  */
 final class Execution {
     /** The maximum number of requests per call of the state machine. */

@@ -22,6 +22,8 @@ import org.slf4j.Logger;
 /**
  * Holds replies until the log confirms their outcomes; see {@code ReplicaOptions.Builder.replyAfterSeal}. Their commands
  * stay unanswered meanwhile, so they fail as any other at the deadline, at a halt and on close. Apply lane only.
+ *
+ * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches, or comes from a restored snapshot.
  */
 final class HeldReplies implements ReplyGate {
     private static final Logger LOG = ForeignText.logger(HeldReplies.class);

@@ -20,6 +20,10 @@ import java.util.function.Consumer;
  * as one entry, and starts the next turn when that entry is committed. It does not wait for entries of the previous
  * primary, which are rare. This is only an optimization: {@link Applier} skips updates that were computed on another
  * state. In semi-active replication, a turn ends when the decisions are made. Loop lane only.
+ *
+ * <p>{@code Decisions} and {@code Execution} do the work of a turn. To apply a passive entry, a replica first ends the
+ * sessions that expire at its time. Then it checks that the base of the entry is still the last change of the state. If
+ * not, it skips the blocks, and their senders repeat the commands.
  */
 public final class PrimaryTurn implements EntryMaker {
     private final Style style;

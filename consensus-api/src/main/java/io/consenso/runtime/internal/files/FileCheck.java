@@ -24,6 +24,9 @@ import org.slf4j.Logger;
 /**
  * Looks after the files of the newest snapshot, in short steps on one lane. Reads them to find damage, for a hundredth of
  * the time. Asks for a new snapshot if they are damaged, or if they keep much space that the state has given up.
+ *
+ * <p>The runtime also checks the files before it sends them. A start checks all lengths, the files that it copies, and
+ * 4 MiB of the others. It reads everything only after a halt, after damage was found, or if {@code open} throws.
  */
 public final class FileCheck {
     private static final Logger LOG = ForeignText.logger(FileCheck.class);

@@ -16,6 +16,10 @@ import java.util.function.Function;
  * Sends the messages of the engine, but delays commit notices while new entries always follow them at once. The entries
  * then replace the notices, and a command wakes each follower once instead of twice. Loop lane only.
  *
+ * <p>If new entries have followed 128 notices in a row within 5 ms, the next notices are delayed by up to 5 ms. Any
+ * other message to a peer sends the notice first, so linearizable queries do not wait. A forwarded command ends the
+ * series, because its sender waits for the notice. Multi-Paxos with quorum reads delays no notice.
+ *
  * @param <M> the engine's message type
  */
 final class CommitNotices<M> {

@@ -19,6 +19,15 @@ import org.slf4j.Logger;
  * So it starts a round of the {@link SuccessorSearch} every election timeout, and steps down for an offer in the current
  * round. Without an offer it stays, and serves queries. All times are those of the engine, whose heartbeats run the loop.
  * Loop lane only.
+ *
+ * <p>The first round starts when the leader has been unable to commit for two election timeouts. Slow disks and links
+ * make the offer late too, so they cause no change. The former leader delays its next election by three election
+ * timeouts, so that another voter wins.
+ *
+ * <p>The search sends only short frames. So if the network loses the entries of every leader, the leaders change in
+ * vain, and queries fail too. A replica therefore doubles the first wait whenever it steps down, up to 64 election
+ * timeouts, until an entry is committed. For 5 minutes, voters that have seen the offer do not hand back to a former
+ * leader in {@code preferredLeaders}.
  */
 final class CommitWatch {
     private static final Logger LOG = ForeignText.logger(CommitWatch.class);

@@ -14,6 +14,13 @@ import java.util.List;
  * Derives sleep, the timer and the {@link ShortPath} from the list of duties. A steady replica asks only for its routine:
  * the log, the requests, the timers of the state machine and the routine duties. It knows that the others are idle. Loop
  * lane only.
+ *
+ * <p>A <em>routine</em> duty, such as {@code IdleSeal}, has work under any load. It never forces a full run, and
+ * {@code ReplicaLoop} calls its steps in every run. A steady replica also obeys the timers of the engine,
+ * {@code DiskLag} and {@code CommitNotices}.
+ *
+ * <p>While a request is unanswered, the loop runs at its deadline, and otherwise every 100 ms of the engine's clock.
+ * That takes up to 64 times longer if many groups are awake. An idle replica runs only when its engine requests it.
  */
 final class Duties {
     private final MemberKind kind;

@@ -14,6 +14,10 @@ import java.util.function.Consumer;
 /**
  * Wakes the loop for the requests of this process, so that those of one burst share an entry or a read index. The loop
  * runs on a thread of the transport, as soon as the requests pause. Thread-safe.
+ *
+ * <p>If no other request is unanswered and the last reply was for a single request, a request runs the loop at once, on
+ * the caller's thread. Otherwise the loop runs when no request has come for 10 microseconds, and after 200 at the
+ * latest. During {@code Replica.batch} and callbacks of successful futures, it runs once at the end.
  */
 public final class Gathering implements Consumer<LocalRequests.Wake> {
     /** A caller that submits requests in a row needs less time for one. */

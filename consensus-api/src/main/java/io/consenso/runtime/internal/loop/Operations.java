@@ -43,6 +43,9 @@ import java.util.function.LongSupplier;
  * The work of a replica besides commands and queries: changes of the members, hand-overs, full disks, a leader
  * that cannot commit, catching up, and snapshots that others wait for. Lists the {@link Duties}, and calls these parts
  * in the order that they need. Loop lane only, unless a method says otherwise.
+ *
+ * <p>The steps of the duties are called separately, because their order matters: an engine refuses commands once a
+ * hand-over has begun.
  */
 final class Operations {
     private final ReplicaContext context;

@@ -37,6 +37,13 @@ import java.util.random.RandomGenerator;
  * Forms log entries on the leader. All waiting commands, from this and other replicas, go into one entry. The number of
  * entries in progress is limited; at the limit, commands wait for the next entry. Batches therefore grow with the load,
  * and a single command is proposed immediately. Loop lane only.
+ *
+ * <p>An entry takes all waiting commands up to {@code batchBytesMax}, and a larger command gets its own entry. While
+ * forwarded commands wait, the leader's own commands take at most half of an entry. The leader encodes the entry once,
+ * with its wall-clock time and a random seed, and uses the same bytes for the log and for each message.
+ *
+ * <p>New commands wait while two entries with commands are uncommitted, or while {@code unsyncedBytesMax} bytes wait
+ * for the leader's disk.
  */
 public final class Ordering {
     private static final int ENTRIES_IN_FLIGHT_MAX = 2;

@@ -29,6 +29,8 @@ import java.util.function.LongSupplier;
  * voter supports those that ask if it has space and memory, does not catch up, and completes a write in this round. A
  * voter with data offers to lead when it has a quorum of supporters whose logs are not newer than its own. The other
  * voters pass the offer on, because the leader may not reach its sender.
+ *
+ * <p>That quorum, with the voter itself, must be both an election quorum and a write quorum. The leader does not count.
  */
 final class SuccessorSearch {
     /** A voter catches up until this number of rounds has brought it nothing of what the leader waits for. */

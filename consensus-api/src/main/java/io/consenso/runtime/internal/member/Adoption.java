@@ -22,6 +22,9 @@ import org.slf4j.Logger;
  * Brings a group of 0.2 or 0.3 whose members have never changed to one record. Each of its replicas has noted the first
  * storage that it met under a name. They compare these notes, and the leader logs them when all are equal. A name with two
  * storages loses its vote. Loop lane only.
+ *
+ * <p>After an upgrade, the notes become the record of that replica, and never grow. The leader waits until each storage
+ * in them has reported. A name with two storages loses its vote on each replica that sees both.
  */
 public final class Adoption {
     private static final Logger LOG = ForeignText.logger(Adoption.class);

@@ -25,6 +25,10 @@ import java.util.function.Supplier;
  *
  * <p>One entry is sufficient. It only adds votes, and a quorum keeps its size, so old and new quorums overlap. No entry
  * changes an id.
+ *
+ * <p>The first founder gives the peers in {@code formWithout} 2 s to report an existing group. The acknowledgements of
+ * such a late founder help to commit only after it has stored that it counts. Otherwise it could hold the only other
+ * copy of a command, and never be able to vote.
  */
 public final class StorageNaming implements Duty {
     private final PeerStorages peers;

@@ -31,6 +31,8 @@ import java.util.function.BooleanSupplier;
  * Learners and witnesses have no election timeout, so they wake all members.
  *
  * <p>Loop lane only.
+ *
+ * <p>The leader of a sleeping group sends a member that does not answer only one frame per {@code sleepAfter}.
  */
 final class Sleep {
     private final PeerId self;

@@ -20,6 +20,13 @@ import java.util.TreeMap;
 /**
  * Replaces damaged entries one by one, from the last one backwards, while no peer can offer a snapshot. It collects the
  * reports of the peers on an entry, and the engine's factory decides. Loop lane only.
+ *
+ * <p>Members with data answer if they know no leader, even during their own repair. Each entry takes a round trip and a
+ * synced write.
+ *
+ * <p>Sometimes no election is possible without this replica, as in a group of two voters. Then the answers of all other
+ * voters with data decide, provided that every write quorum contains one of them. Together they have each committed
+ * entry.
  */
 final class EntrySearch {
     /** Limits the reads in one run of the loop. */

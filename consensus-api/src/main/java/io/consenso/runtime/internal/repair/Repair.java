@@ -35,6 +35,13 @@ import org.slf4j.Logger;
  * </ol>
  *
  * <p>Each step follows from what is stored, so a repair that a crash has ended continues at the next start.
+ *
+ * <p>The snapshot must also reach the floor of the log. If the term of a damaged entry is lost, it must contain the
+ * next entry too, if there is one: the term of that entry shows whether the rest of the log follows the snapshot. One
+ * write compacts the log ({@code EngineFactory.repair}). Raft keeps the later entries only if they follow the snapshot.
+ * Multi-Paxos keeps them all, because they are votes.
+ *
+ * <p>Only storages of the same group and history that know each other help each other.
  */
 public final class Repair<M> extends IdleEngine<M> {
     private static final Logger LOG = ForeignText.logger(Repair.class);

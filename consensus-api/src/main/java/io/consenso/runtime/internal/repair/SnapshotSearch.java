@@ -32,6 +32,10 @@ import java.util.TreeSet;
  * Asks the peers in turn for a snapshot that replaces damaged data. {@link SnapshotSupplier} answers. Loop lane only.
  *
  * <p>The question is a field of the request for a chunk, which every build accepts.
+ *
+ * <p>A member with data that has applied far enough offers a snapshot, and takes one first if needed. The question
+ * names the entries that the replica knows to be committed, so this mostly works without a leader. If a damaged entry
+ * was never committed, a leader appends empty entries up to its index.
  */
 public final class SnapshotSearch {
     /** An older build delays its snapshots for some seconds after each request, so it is asked rarely. */

@@ -31,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread adds queries, the apply lane answers them, and the loop lane does the rest. A query fails when its
  * deadline passes, wherever it waits.
+ *
+ * <p>After 500 ms without an answer, the replica sends another request with a new id. It accepts an answer to any of
+ * the ids, because a link can be slower than that. After a refusal, it waits 20 ms.
+ *
+ * <p>At its deadline, a query fails with {@code NotLeader} if it has no read index yet, and with {@code Overloaded} if
+ * the state machine has not reached it. Queries with {@code LOCAL} need no read index, and go directly to the apply
+ * lane.
  */
 public final class Reads {
     /** A query that only waits. The state machine does not see it. Compared by identity. */

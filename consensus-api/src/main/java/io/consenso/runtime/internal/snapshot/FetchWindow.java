@@ -13,6 +13,10 @@ import java.util.TreeMap;
  * Decides which chunks of a snapshot to request, and when to request them again. Only a few requests are in progress at
  * a time. The size of the chunks is adapted to the measured response time. They are large enough to use the available
  * bandwidth, and small enough not to delay other messages.
+ *
+ * <p>At most four chunks are requested at a time. They grow from 4 KiB to {@code snapshotChunkBytes} while they arrive
+ * quickly. A chunk is requested again only after four times the duration of recent ones, so a slow link does not carry
+ * it twice.
  */
 public final class FetchWindow {
     static final int CHUNKS_MAX = 4;

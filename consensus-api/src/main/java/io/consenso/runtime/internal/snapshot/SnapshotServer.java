@@ -31,6 +31,10 @@ import org.slf4j.Logger;
  * Sends chunks of this replica's newest snapshot to peers that request them. After a peer has received all chunks, it
  * sends further requests without data until it has restored the snapshot and caught up. Until then, the log after the
  * snapshot is kept for it.
+ *
+ * <p>Each request keeps that log, and prevents a new snapshot, for 10 s. The requests without data come every 2.5 s,
+ * and the peer fetches no other snapshot meanwhile. If the group writes more than {@code catchUpBytesMax} in that time,
+ * this replica logs a warning, takes a new snapshot and compacts its log, and the peer starts again.
  */
 public final class SnapshotServer {
     private static final Logger LOG = ForeignText.logger(SnapshotServer.class);

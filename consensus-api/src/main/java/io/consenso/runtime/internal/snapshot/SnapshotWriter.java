@@ -26,6 +26,8 @@ import org.slf4j.Logger;
 /**
  * Writes captured states to the store. This runs on the lane that also writes fetched snapshots, so the apply lane does
  * not wait. If writing fails, the snapshot is discarded and a new one is taken after a pause.
+ *
+ * <p>That pause is 10 s at first, and doubles up to 10 minutes. The same holds if the state cannot be captured.
  */
 public final class SnapshotWriter {
     private static final Logger LOG = ForeignText.logger(SnapshotWriter.class);

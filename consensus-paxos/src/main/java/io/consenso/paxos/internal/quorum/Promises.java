@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Collects the promises for one ballot. A promise arrives in parts. It counts only when its parts cover all slots from
  * the first requested one on. An acceptor that answers twice may split its answers at different slots. Counting the
  * parts instead of checking the slots could then miss a vote.
+ *
+ * <p>A repeated {@code Prepare} begins at the first missing slot, because a full queue would drop the same parts again.
  */
 public final class Promises {
     private final long ballot;

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
 /**
  * The last events of a machine. Answers the queries of a {@code RemoteView} with those that concern its client. They are
  * not part of the replicated state, so a replica that has restored a snapshot has none.
+ *
+ * <p>Of a watched map, a client asks for the longest prefix that its watchers share. Every process expires dead
+ * clients, so it also receives about 25 bytes for each client with a lease, at the start and at each renewal.
  */
 public final class RecentEvents implements MachineObserver {
     private static final long NEVER = Long.MAX_VALUE;

@@ -18,6 +18,8 @@ import java.util.function.LongSupplier;
 /**
  * Allocates the holes of a segment. Java cannot tell a hole from zeros, so every block of zeros is written again, unless
  * it belongs to a needed record: a power failure during that write could damage the record.
+ *
+ * <p>A start spares the needed records and the last 4 MiB of the disk. A file that may still have holes is not reused.
  */
 final class SegmentFilling {
     /** Stays free for the other files that a start writes. */

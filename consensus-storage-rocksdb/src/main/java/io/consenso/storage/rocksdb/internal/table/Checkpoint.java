@@ -29,6 +29,9 @@ import org.rocksdb.WriteBatch;
  * or replaces is not in RocksDB any more.
  *
  * <p>A run that fails changes no log, and may be followed by any other run.
+ *
+ * <p>A failed checkpoint may or may not be in RocksDB. The next one therefore opens RocksDB again, and also deletes the
+ * entries that only the failed one may have added.
  */
 public final class Checkpoint implements SegmentPool.Checkpoints {
     private final Database database;

@@ -36,6 +36,9 @@ import org.slf4j.Logger;
  * Reads all stored data slowly, again and again, to find damage before the data is needed. It replaces damaged files of
  * the log by a checkpoint, because memory has everything except the entries. For damaged entries and snapshots, it asks
  * the node for a new snapshot, once per second.
+ *
+ * <p>It reads for a hundredth of the time, and pauses for {@code damageCheckInterval} after each pass. A checkpoint can
+ * replace even a file that a start would refuse. An error of the disk, such as an unreadable sector, is only logged.
  */
 public final class DamageCheck implements Closeable {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);

@@ -22,6 +22,15 @@
  * <p>A run with more than three nodes and no witness then keeps three nodes on the list, of which one is down. It
  * closes the others at once, and they must be removed before they stop. Runs with slow links or a short interval skip
  * this step.
+ *
+ * <p>During the faults, the trial checks these rules:
+ *
+ * <ul>
+ *   <li>A process founds a group only when it may, and a second group arises only in the one allowed case.
+ *   <li>One voter changes at a time. A leader removes a voter only if its list lacks it, if it has lost its storage, or
+ *       if it has not completed the founding.
+ *   <li>If a majority of the disks is lost, the advice says so, and no command succeeds.
+ * </ul>
  */
 @NullMarked
 package io.consenso.testkit.trial.internal.operator;
