@@ -8,6 +8,10 @@ replicas: 3
 founding: true
 
 # How long a pod that an upgrade replaces keeps running while the majority needs it. 0 turns this protection off.
+# The wait is part of the grace period, so Kubernetes takes just as long to kill a deleted pod that hangs. Deleting the
+# namespace can take half of that time; when its pods are gone, `kubectl annotate namespace NAME retry=1` makes
+# Kubernetes finish. The hook relies on the readiness of the pods, which lags behind the loss of a machine. It stops
+# waiting if the API server refuses its token. A new value applies only to new pods.
 rolloutWaitSeconds: 86400
 
 # raft or paxos. A group keeps its engine.
@@ -63,11 +67,13 @@ backup:
   # A backup that takes longer fails.
   deadlineSeconds: 3600
   # The claim for the backups. If this is empty, the chart creates RELEASE-backups, and never deletes it.
+  # A short job RELEASE-bind-... lets Kubernetes bind a new claim at once, so that helm --wait ends.
   existingClaim: ""
   size: 20Gi
   className: ""
 
-# Runs a job on the volume of one member. Needs replicas=0.
+# Runs a job on the volume of one member. Needs replicas=0. A forgotten action does no harm: the chart refuses it unless
+# the group is stopped, recover refuses another last entry, and restore refuses a volume with data.
 offline:
   # none; inspect: prints what recover would keep; recover: makes this member the only one; restore: fills an empty volume.
   action: none

@@ -26,6 +26,10 @@ import java.util.stream.Collectors;
  * comma. A {@code #} begins a comment. A comment must not name a member that the list lacks, because a lost line break
  * looks the same; to comment one out, put the {@code #} directly before it. For all other text, the methods throw
  * {@link IllegalArgumentException} with the cause.
+ *
+ * <p>A source of the autopilot only warns of such a comment, except when the comment breaks off a list of one line, as
+ * in {@code a=one:7000 # first rack b=two:7000}. In a list of bare ids, any word could be a member, so use {@code #}
+ * only to comment out an id.
  */
 public final class Addresses {
     private static final int PORT_MAX = 65_535;

@@ -78,6 +78,11 @@ public interface DiskState {
     /**
      * Returns the {@linkplain Version#application() version of the group} from which snapshots are directories. Below it,
      * they are the streams of {@link ReplicatedState#snapshot}, so that a running group can switch node by node.
+     *
+     * <p>Below that version, a replica restores its stream into an empty directory at each start. From it on, the
+     * replica does not call {@code snapshot} any more. Keep {@code restore} until each member has a snapshot that is a
+     * directory, and as long as you keep older backups. A state machine that is no {@code DiskState} refuses such a
+     * snapshot.
      */
     default int directoriesFrom() {
         return 1;

@@ -22,7 +22,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Lets a command line of picocli read addresses, durations, sizes, switches and paths as {@code consenso} does. */
+/**
+ * Lets a command line of picocli read addresses, durations, sizes, switches and paths as {@code consenso} does.
+ *
+ * <p>Spaces may surround items, and a final CR is ignored. Two dollar signs, or one before a name in braces, are plain
+ * text. A path that exists exactly as written, such as one in a directory named {@code ~}, is not expanded. A new path
+ * must not have quotes around it.
+ */
 public final class Arguments {
     /** picocli reads a file with the default charset. In ASCII, the mark becomes three replacement characters. */
     private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\\x{FEFF}|\\x{FFFD}{3})");

@@ -38,6 +38,12 @@ import org.jspecify.annotations.Nullable;
  * an empty storage. It changes one voter at a time, and only while a majority is healthy and all that answer want the same.
  * Otherwise it waits, and {@link Replica#advice} says why. Silence never founds a group or removes a wanted member.
  *
+ * <p>If the stop of unwanted members would cost the majority, the leader removes them after 10 s, provided that a
+ * majority of the wanted members are healthy voters. It gives up an addition if the new process is silent for 15 s or
+ * leaves the list. It also gives up a change whose voters have no healthy majority, and a removal that waits for a
+ * voter without its data. If a step is refused, such as the addition of an old build, the leader goes on with the other
+ * steps. These times hold for the default interval.
+ *
  * <p>Thread-safe.
  */
 public final class Autopilot implements AutoCloseable {

@@ -490,6 +490,9 @@ public final class ReplicaOptions {
          * Sets whether the reply to a command waits until the log also has its outcome. Then no later build can silently
          * compute another one, even if all members crash just after the reply. A command takes two rounds instead of one.
          * Set it on all members. It has no effect below library version 4. Default: false.
+         *
+         * <p>Rejections wait too, and a slow state machine on the leader delays all replies. With
+         * {@code haltOnDivergence(false)}, a reply is also given if the log has another outcome.
          */
         public Builder replyAfterSeal(boolean waits) {
             replyAfterSeal = waits;

@@ -39,6 +39,9 @@ public interface Host {
      * Creates a lane for tasks that are short and never block. The lane may run a task on the thread that calls
      * {@link Lane#execute}, because waking up another thread takes about half as long as an fsync. So do not hold a
      * lock while you call it.
+     *
+     * <p>With {@code system()}, that thread also runs up to 16 tasks that others submit meanwhile. A virtual thread, or
+     * one with a low priority, runs no task of a lane.
      */
     default Lane lightLane(String name) {
         return lane(name);

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A share is therefore exceeded by at most one item, and by the guaranteed bytes of its accounts.
  *
+ * <p>The shares for members can be exceeded by one item for each member. A client has the guaranteed bytes twice: for
+ * commands and for queries. When the voters of a Multi-Paxos group change, its leader ignores the budget and appends
+ * {@code slotsMax} empty entries, which take 128 KiB until they are on disk.
+ *
  * <p>Thread-safe. No method blocks.
  */
 public final class MemoryBudget {
@@ -55,10 +59,19 @@ public final class MemoryBudget {
         /** Frames for members that wait to be sent. */
         public static final Use MEMBER_OUTPUT = new Use("member-output", 13);
 
-        /** Frames of members that wait for their replica. */
+        /**
+         * Frames of members that wait for their replica.
+         *
+         * <p>If the share is used up, heartbeats, votes, acknowledgements and snapshot chunks of 4 KiB still pass. A
+         * chunk takes at most an eighth of this share.
+         */
         public static final Use INBOX = new Use("inbox", 7);
 
-        /** Commands of other members that wait on the leader. */
+        /**
+         * Commands of other members that wait on the leader.
+         *
+         * <p>A follower sends at most a third of this share ahead.
+         */
         public static final Use FORWARDED = new Use("forwarded", 5);
 
         /** Log entries that wait for the disk. */
@@ -76,10 +89,18 @@ public final class MemoryBudget {
         /** Frames of remote clients that the transport is reading. */
         public static final Use CLIENT_INPUT = new Use("client-input", 5);
 
-        /** Commands, queries and other calls of remote clients that wait on a replica. */
+        /**
+         * Commands, queries and other calls of remote clients that wait on a replica.
+         *
+         * <p>If the share is used up, commands wait for up to 1 s. Then they are dropped, and the client repeats them.
+         */
         public static final Use CLIENT_REQUESTS = new Use("client-requests", 10);
 
-        /** Replies, answers and other frames for remote clients that wait to be sent. */
+        /**
+         * Replies, answers and other frames for remote clients that wait to be sent.
+         *
+         * <p>If an answer does not fit, most further queries of that client fail without running, until it would fit.
+         */
         public static final Use CLIENT_OUTPUT = new Use("client-output", 10);
 
         private final String name;

@@ -69,6 +69,8 @@ public interface Transport extends Closeable {
      * the transport tries them as well as the address of {@link #connect}, which may be among them. Never blocks and
      * never throws. Ignores addresses that it cannot parse, and peers that are not in {@link #peers}.
      *
+     * <p>If a transport lacks this method, a node tries the next address of a peer after about 3 s without an answer.
+     *
      * @return whether this transport tries alternatives. By default, it does not. Then the node passes them to {@link
      *     #connect} in turn, while the peer does not answer
      */

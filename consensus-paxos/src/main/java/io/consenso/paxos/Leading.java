@@ -25,9 +25,9 @@ import java.util.TreeSet;
  * <p>A leader prepares a higher ballot itself in these cases:
  *
  * <ul>
- *   <li>It gets a {@code Nack} while a Q2 still answers. This lets a replica that returns with a high ballot join
- *       again. The leader does not do this twice in a row, and a replica that loses such duels waits twice as long each
- *       time, up to a limit.
+ *   <li>It gets a {@code Nack} while a write quorum still answers. This lets a replica that returns with a high
+ *       ballot join again. The leader does not do this twice in a row, and a replica that loses such duels waits twice
+ *       as long each time, up to a limit.
  *   <li>A peer has lost its storage, and with it a promise that the leader had counted.
  *   <li>A late promise reported chosen slots, and the leader has not learned them within two election timeouts. Their
  *       sender may have failed.

@@ -33,6 +33,9 @@ import java.util.TreeSet;
  * <p>A peer that has compacted its log offers its snapshot. The replica still asks the others, and gives up the
  * snapshot if one of them has the entries. It changes the source of a snapshot only if the source has lost its storage,
  * or if the fetch fails.
+ *
+ * <p>A {@code LearnReply} either contains the value, or confirms the ballot of a record that has not changed since the
+ * request.
  */
 final class Learner {
     private final Node node;

@@ -231,6 +231,9 @@ public final class PaxosOptions {
          * suspended. After a crash of the leader, the next one is elected an election timeout later at the earliest. All
          * members must have the same value and the same election timeout. Has no effect on a replica with {@link
          * #quorumReads}. Default: no leases.
+         *
+         * <p>Each heartbeat extends the lease: a voter that has answered one helps no other replica to lead for one
+         * election timeout. A leader has no lease after a failed hand-over, until the next election.
          */
         public Builder leaseReads(double clockDriftMax) {
             leaseReads = OptionalDouble.of(clockDriftMax);

@@ -14,8 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the proposals of one leader again that a voter has not voted for in time, one message after the other.
  *
- * <p>If a voter does not vote in time, the leader repeats the proposal, less and less often. It first waits twice as
- * long as the last vote of this voter took, but at least a heartbeat interval.
+ * <p>The repetitions come less and less often. The first one waits twice as long as the last vote of this voter took,
+ * but at least a heartbeat interval.
+ *
+ * <p>Only a regular heartbeat resets the heartbeat timer, and only a repetition delays the next repetition. Otherwise
+ * frequent reads would keep a lost proposal from being repeated.
  */
 final class Retransmission {
     private final Node node;

@@ -14,6 +14,9 @@ import java.util.TreeMap;
 /**
  * Decides when the witnesses receive a proposal, and how far they may know the log to be chosen. A witness has no
  * commands to pass on, so it must stay behind the voters with data. See {@link OldEntries} and {@link WitnessPace}.
+ *
+ * <p>A witness learns that a slot is chosen only when the voters with data durably know this. Late voters are excepted,
+ * and the leader can be one of them.
  */
 final class WitnessFeed {
     private final Node node;

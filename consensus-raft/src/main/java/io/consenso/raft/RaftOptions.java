@@ -177,6 +177,13 @@ public final class RaftOptions {
          * two members differ in speed by at most {@code clockDriftMax}, for example 0.01 for 1 %, and if no clock stops
          * while its machine is suspended. After a crash of the leader, the next one commits nothing until the lease has
          * ended. All members must have the same value and the same election timeout. Default: no leases.
+         *
+         * <p>This is LeaseGuard (arXiv 2512.15659). If there are queries but no commands, the leader appends up to
+         * three empty entries per election timeout, unless the group has a witness. A new leader answers no query until
+         * the last entry of its predecessor is one election timeout old.
+         *
+         * <p>A leader has no lease after a failed hand-over, until the next election. It also has none after a pause,
+         * while a disk is nearly full, and at times if a round trip takes half an election timeout.
          */
         public Builder leaseReads(double clockDriftMax) {
             leaseReads = OptionalDouble.of(clockDriftMax);

@@ -17,6 +17,9 @@ import java.util.Optional;
  * SM(m) at one process: {@link ByzantineGenerals} with signed messages. The process adds its signature to each new
  * order and passes it on. Two different orders prove that the commander is a traitor, so the process ignores further
  * ones.
+ *
+ * <p>A lieutenant accepts a message only if the commander signed first, the sender signed last, no general signed
+ * twice, all signatures are correct, and their number matches the round.
  */
 final class SignedMessageAlgorithm implements RoundAlgorithm<Bytes> {
     private static final int ORDERS_MAX = 2;

@@ -30,6 +30,9 @@ import io.consenso.coordination.Member;
  * question and N - 2 announcements. At most {@code N^2 - N - 1} if the smallest process notices it, because each
  * process then asks all larger ones. In addition, the leader sends a heartbeat to each other process in every interval.
  *
+ * <p>If the process m places below the crashed leader notices first, an election takes m^2 + N - 2 messages. The return
+ * of the largest process takes 3(N-1).
+ *
  * <p>Thread-safe. A listener that blocks delays no heartbeat.
  */
 @SuppressWarnings("exports") // Users never see the type of the messages.

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Additions for processes that crash and restart: elections have numbers, an election without a result is repeated,
  * and dead processes are skipped. A process that has just started passes messages on but abstains, because it may have
  * missed a leader, and the process before it in the ring may not know that it is alive.
+ *
+ * <p>Each election has a <em>round</em>, and a later round ends an earlier leadership. A process starts the next round
+ * if it suspects the leader, if the leader resigns, or if there is no result after {@code electionTimeout}. A process
+ * that has just started is no candidate for {@code failureTimeout}. One that has resigned is no candidate until another
+ * one leads, or until {@code electionTimeout} has passed.
  */
 final class RingElectionProcess implements ElectionProcess<RingElectionMessage> {
     private final List<PeerId> ring;

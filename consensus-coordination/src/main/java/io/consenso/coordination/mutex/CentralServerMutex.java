@@ -33,6 +33,8 @@ import io.consenso.coordination.Member;
  * <p><b>If the assumptions fail.</b> Without the server, nothing is granted. A grant message that is too slow, a paused
  * holder, or members with different options can lead to two holders. The newer one has the larger token, so the
  * resource is safe if it refuses smaller tokens.
+ *
+ * <p>A start of the server takes 2(N-1) messages.
  */
 @SuppressWarnings("exports") // Users never see the type of the messages.
 public final class CentralServerMutex extends MessagePassingMutex<CentralServerMessage> {

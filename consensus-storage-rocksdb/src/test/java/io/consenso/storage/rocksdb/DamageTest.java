@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the table in docs/internals/durability.md. After any damage of its files, a storage either opens with
+ * Tests "Detected damage" in docs/internals/durability.md. After any damage of its files, a storage either opens with
  * everything that it acknowledged, or refuses to open.
  */
 @Tag("process")

@@ -137,6 +137,13 @@ public final class Trial<S extends ReplicatedState> {
      * rises. They may give a rejection another code and text, and answer a query differently.
      * The checks of {@link #always}, {@link #atEnd} and {@link #digest} run only on the new build.
      *
+     * <p>The trial does not know what a conversion of the state should give. Check that with {@code atEnd} or
+     * {@code ReleaseSamples}, and check the codes of rejections in a unit test. The check of the history repeats each
+     * migration, so use {@code withoutModel()} if {@code planPart} is not deterministic.
+     *
+     * <p>Some runs of any trial use an older version of the library. Such a run ends early if {@code versionRaised}
+     * emits an event or uses a timer, because that needs version 4. The summary counts these runs.
+     *
      * @throws IllegalArgumentException if the new build has a lower version
      */
     public static <S extends StateMachine> Trial<S> ofUpgrade(
@@ -149,6 +156,19 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Creates a trial of a state machine that opens files of its own. The function gets a real directory. Each member keeps
      * it across restarts, with all files, until it loses its disk. A {@link DiskState} does not need this.
+     *
+     * <p>The trial finds and explains these mistakes:
+     *
+     * <ul>
+     *   <li>The state machine keeps its data across a restart, so the log is applied twice.
+     *   <li>It stores the applied index and skips commands, so their replies are lost.
+     *   <li>It turns an error of the disk into a reply or an {@code UncheckedIOException}, so one replica skips the
+     *       command. Throw an {@code Error} instead.
+     * </ul>
+     *
+     * <p>The disks fail only if the faults include {@code FaultKind.FAILED_WRITE}, as they do by default. For files
+     * that native code holds open, see {@code onDiskFailure}. A simulated crash keeps all files, even those that were
+     * not synced.
      */
     public static <S extends ReplicatedState> Trial<S> inDirectory(EngineFactory<?> engine, Function<Path, S> machine) {
         return new Trial<>(engine, random -> directory -> machine.apply(directory.get()));
@@ -198,6 +218,8 @@ public final class Trial<S extends ReplicatedState> {
      *
      * <p>A run has one group if it {@linkplain #storage replaces the storage}, or if the members cannot change, which the
      * replacement of a shared disk needs: without {@link FaultKind#LEAVE}, or with other quorums than majorities.
+     *
+     * <p>Only the first group of a run has its members changed and the length of its log checked.
      *
      * @throws IllegalArgumentException if there is no number, or one below 1
      */
@@ -321,7 +343,7 @@ public final class Trial<S extends ReplicatedState> {
     /**
      * Replaces the storage of each process. The function gets the simulated storage and its node. Use
      * {@link SimulatedNode#takes} for the duration of calls and {@link SimulatedNode#onDeath} to close files. Faults of
-     * disks do not affect this storage, and the engine is not observed.
+     * disks do not affect this storage, and neither the engine nor the length of the log is checked.
      */
     public Trial<S> storage(BiFunction<SimulatedNode, Storage, Storage> storageOf) {
         storage = Optional.of(storageOf);

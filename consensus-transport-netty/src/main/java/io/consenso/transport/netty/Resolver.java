@@ -12,6 +12,12 @@ import java.util.List;
  *
  * <p>While a peer is not connected, the transport calls it several times per second. It may block, because each call
  * has a thread of its own, so it must be thread-safe. If it throws or hangs, the transport uses its last result.
+ *
+ * <p>By default, the transport looks a name up twice per second and tries all of its addresses. A working connection
+ * stays open. The JDK caches a name for 30 s, so the transport itself reads {@code /etc/hosts} and asks the servers in
+ * {@code /etc/resolv.conf}. It follows the search domains and {@code ndots} of that file, and the system property
+ * {@code jdk.net.hosts.file}. On Windows, for other sources of names, or without the module {@code jdk.naming.dns}, it
+ * depends on the JDK and its cache.
  */
 @FunctionalInterface
 public interface Resolver {

@@ -39,6 +39,9 @@ import java.util.function.Consumer;
  *
  * <p>The methods throw {@link IllegalArgumentException} for a type or an annotation with which a value would not come
  * back whole. They inspect the whole type, so create each codec once. Codecs are thread-safe.
+ *
+ * <p>Among the refused types are {@code Object}, {@code LinkedHashMap}, a class with setters, and two records with one
+ * stored name. {@code JsonIgnoreProperties(ignoreUnknown = true)} is refused, too. A priority queue cannot be encoded.
  */
 public final class Jackson2Codec {
     private Jackson2Codec() {}

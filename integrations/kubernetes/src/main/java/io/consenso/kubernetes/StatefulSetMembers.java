@@ -112,6 +112,8 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
     /**
      * Asks the API server. Fails if it is silent for 5 s, and if the StatefulSet is scaled to 0. After the status 429 or
      * 5xx, it fails without a request for as long as {@code Retry-After} says, but at most for 45 s.
+     *
+     * <p>Without that field, repeated failures cause pauses of up to 8 s.
      */
     @Override
     public Map<PeerId, String> read() throws IOException {
@@ -131,7 +133,17 @@ public final class StatefulSetMembers implements WantedMembers, AutoCloseable {
     /**
      * Asks the API server where a member is, for the resolver of a transport. The DNS of a cluster may give the former
      * address of a pod for 30 s. The service account needs the verb {@code get} on the pods. It asks at most twice per
-     * second for each pod.
+     * second for each pod. Remote clients still use DNS.
+     *
+     * <pre>{@code
+     * StatefulSetMembers pods = StatefulSetMembers.inPod("counter", 7000);
+     * NettyOptions options = NettyOptions.builder(self, peers)
+     *         .resolver(address -> {
+     *             Optional<InetSocketAddress> pod = pods.locate(address);
+     *             return pod.isPresent() ? List.of(pod.get()) : Resolver.SYSTEM.resolve(address);
+     *         })
+     *         .build();
+     * }</pre>
      *
      * @return empty if the address is not that of a member, the pod has no IP address, or the server has failed or was
      *     silent for 1 s within the last 5 s. Use DNS then

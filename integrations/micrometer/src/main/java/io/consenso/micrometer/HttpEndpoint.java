@@ -31,6 +31,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * </ul>
  *
  * <p>There is no TLS and no authentication. No request changes anything. Thread-safe.
+ *
+ * <p>A request may take 10 s, but only 250 ms while others wait. An answer lists at most 100 replicas. A connection
+ * that sends nothing holds no thread, and the JDK closes it after about 30 s. {@code -Djdk.httpserver.maxConnections}
+ * limits the number of connections for the whole JVM.
  */
 public final class HttpEndpoint implements AutoCloseable {
     private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(10);

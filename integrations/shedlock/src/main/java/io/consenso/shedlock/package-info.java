@@ -3,6 +3,11 @@
 /**
  * Keeps the locks of ShedLock in a replicated group. Start a group with a {@link io.consenso.shedlock.ShedLockMachine},
  * and give its replica or a remote client to a {@link io.consenso.shedlock.ConsensoLockProvider}.
+ *
+ * <p>If a request or its reply is delayed, the job runs late. If the reply takes more than a quarter of
+ * {@code lockAtMostFor} and more than 100 ms, the provider asks again, so that the job starts with a fresh lock. If a
+ * former holder unlocks or extends, the next holder is not affected, even after a restore. That unlock logs that the
+ * lock ended before its job. An interrupted thread can still unlock and extend.
  */
 @NullMarked
 package io.consenso.shedlock;

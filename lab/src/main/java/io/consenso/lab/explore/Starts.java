@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>The first change is {@code stay} (none), {@code grow}, {@code shrink} or {@code replace}. With {@code +witness},
- * n2 is a witness. With {@code +flexible}, Multi-Paxos has four voters, an election quorum of 3 and a write quorum of 2.
- * Combinations that the library refuses do not exist.
+ * n2 is a witness. With {@code +flexible}, Multi-Paxos has four voters, an election quorum of 3 and a write quorum of
+ * 2. Combinations that the library refuses do not exist.
  */
 final class Starts {
     private static final PeerId FIRST = Nodes.peer(1);

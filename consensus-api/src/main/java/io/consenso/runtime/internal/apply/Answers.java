@@ -20,6 +20,10 @@ import java.util.function.Consumer;
  * Passes the replies of the applied commands to the callers that wait here, in order. Those to this replica's proposals
  * wait for the end of the entry, unless they are large. Callbacks run on the apply lane, so a slow one delays the next
  * replies instead of piling them up. Apply lane only, except {@link #isAhead}.
+ *
+ * <p>A replica delivers its waiting replies as soon as they take 1 MiB, so a callback may run before the last command
+ * of its log entry is applied. If the queue to a remote client is full, the replica drops the reply, and sends it later
+ * if it is still stored.
  */
 final class Answers {
     private final Proposals proposals;

@@ -24,6 +24,9 @@ import org.slf4j.Logger;
  * stay unanswered meanwhile, so they fail as any other at the deadline, at a halt and on close. Apply lane only.
  *
  * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches, or comes from a restored snapshot.
+ *
+ * <p>A replica holds at most 16 MiB of replies, or one longer reply, and drops the oldest first. A local command then
+ * fails with {@code OutcomeUnknown}, and a remote client asks again.
  */
 final class HeldReplies implements ReplyGate {
     private static final Logger LOG = ForeignText.logger(HeldReplies.class);

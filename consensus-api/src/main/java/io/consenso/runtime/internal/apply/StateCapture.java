@@ -39,7 +39,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Captures the state for a snapshot when one is due or requested, and restores it from one. Apply lane only. */
+/**
+ * Captures the state for a snapshot when one is due or requested, and restores it from one. Apply lane only.
+ *
+ * <p>A snapshot waits for the seal of its entry, except if it is requested, overdue, or the last one of a planned stop.
+ * A leader can also write one before the others have contradicted its seal. After 30 s without the seal, the captured
+ * state is released, and a new snapshot begins when the seal comes.
+ */
 public final class StateCapture {
     private static final Logger LOG = ForeignText.logger(StateCapture.class);
     private static final int BUFFER_BYTES = 64 << 10;

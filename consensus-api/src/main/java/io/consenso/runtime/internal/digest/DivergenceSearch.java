@@ -28,6 +28,8 @@ import org.slf4j.Logger;
 /**
  * Finds out which replica is the odd one after two digests have differed, or after a check of the whole state. The members
  * exchange their recent digests, and each judges for itself. The {@link Dispute} acts on the verdicts. Loop lane only, unless a method says otherwise.
+ *
+ * <p>A mismatch with a seal starts the exchange of recent digests, and so do the samples on the frames of the engine.
  */
 public final class DivergenceSearch implements DigestSamples.Listener {
     private static final Logger LOG = ForeignText.logger(DivergenceSearch.class);

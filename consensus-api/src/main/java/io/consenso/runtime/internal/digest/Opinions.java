@@ -16,6 +16,9 @@ import java.util.TreeMap;
 /**
  * Knows where the digests of each member come from, and so which of them count as a vote. A copy of another replica is no
  * second opinion, and neither is a replay, because all members may have restarted with one wrong build. Loop lane only.
+ *
+ * <p>One exception remains: a replica counts as a vote for a disputed state if it fetched that state for a repair, and
+ * crashed while it restored it.
  */
 final class Opinions {
     private final Map<PeerId, Opinion> all = new TreeMap<>();

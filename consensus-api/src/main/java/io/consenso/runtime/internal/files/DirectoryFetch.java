@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the stream of a directory into files. A file gets its key as its name when it is verified and synced. Such files
  * are skipped, whichever snapshot they were fetched for, and so are those of this replica's own snapshot. Not thread-safe.
+ *
+ * <p>A partial file is continued, so a fetch keeps its progress if the peer takes a newer snapshot. Files that two
+ * replicas have written themselves never have the same key.
  */
 public final class DirectoryFetch implements Writing {
     private static final String HEAD = "HEAD";

@@ -31,6 +31,9 @@ import org.slf4j.Logger;
  * Adds {@linkplain DirectorySnapshot snapshots that are directories} to the store of a group. Their files are synced
  * first, so the commit of the head in the storage is the one atomic step. Streams pass through unchanged.
  *
+ * <p>To take a snapshot, the runtime lets the state verify its new files ({@code DiskState.isIntact}). It syncs them,
+ * names them in {@code files/}, and syncs that directory.
+ *
  * <p>Thread-safe. Snapshots are written, and {@link #tidy} is called, on one lane.
  */
 public final class DirectoryStore implements SnapshotStore {

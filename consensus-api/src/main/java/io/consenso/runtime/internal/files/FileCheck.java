@@ -27,6 +27,9 @@ import org.slf4j.Logger;
  *
  * <p>The runtime also checks the files before it sends them. A start checks all lengths, the files that it copies, and
  * 4 MiB of the others. It reads everything only after a halt, after damage was found, or if {@code open} throws.
+ *
+ * <p>Files that RocksDB has replaced in a {@code RocksStateMachine} take space until the next snapshot. So the replica
+ * takes a snapshot when they reach a sixteenth of the last one, and at least 16 MiB.
  */
 public final class FileCheck {
     private static final Logger LOG = ForeignText.logger(FileCheck.class);

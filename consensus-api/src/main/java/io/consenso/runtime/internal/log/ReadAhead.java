@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The log as the engine sees it. The loop lane borrows threads that serve all groups, so it must not wait for the disk.
  * This class collects what one run of the loop lacks, reads it on a lane of its own, and keeps it for one later run.
  * Loop lane only.
+ *
+ * <p>A read that hangs delays only the peers and state machines that need old entries. Other groups are delayed only if
+ * it hangs while a replica joins a group or examines its damaged log.
  */
 public final class ReadAhead implements LogView {
     /** A read that may be longer than this or than the share is drawn from the budget only when its length is known. */

@@ -44,8 +44,7 @@ import java.util.function.LongSupplier;
  * that cannot commit, catching up, and snapshots that others wait for. Lists the {@link Duties}, and calls these parts
  * in the order that they need. Loop lane only, unless a method says otherwise.
  *
- * <p>The steps of the duties are called separately, because their order matters: an engine refuses commands once a
- * hand-over has begun.
+ * <p>The order matters: for example, an engine refuses commands once a hand-over has begun.
  */
 final class Operations {
     private final ReplicaContext context;

@@ -21,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * its sender can take part. A voter is silent if none has arrived for a whole round. Rounds run on the clock of the engine,
  * so none passes while the group sleeps. Only full runs of the loop count. Loop lane only, unless a method says
  * otherwise.
+ *
+ * <p>A silent voter counts for up to four election timeouts plus two seconds. In a sleeping group, it counts until its
+ * connection ends.
  */
 final class Redundancy {
     /** The sender knows no leader, has not caught up after a start or a snapshot, is in a dispute, or its disk hangs. */

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * storages loses its vote. Loop lane only.
  *
  * <p>After an upgrade, the notes become the record of that replica, and never grow. The leader waits until each storage
- * in them has reported. A name with two storages loses its vote on each replica that sees both.
+ * in them has reported. The loss of a vote takes effect on each replica that sees both storages.
  */
 public final class Adoption {
     private static final Logger LOG = ForeignText.logger(Adoption.class);

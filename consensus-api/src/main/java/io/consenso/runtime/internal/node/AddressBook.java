@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 /**
  * Owns the addresses of the peers of one node. Groups report what they know, and only this class gives addresses to the
  * transport. So no group can take an address away from another one. {@link PeerAddress} selects them. Thread-safe.
+ *
+ * <p>Each process may reach a peer at another address, so the address that a process reports for itself counts last.
  */
 public final class AddressBook {
     private final PeerId self;

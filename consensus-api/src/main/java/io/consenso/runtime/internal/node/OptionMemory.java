@@ -18,6 +18,11 @@ import org.slf4j.Logger;
  *
  * <p>An option counts as set if it differs from its default, because the Spring Boot starter sets all of them.
  *
+ * <p>If a replica has another {@code pendingMax} than the default, the share for this process grows, by at most another
+ * third of the heap for all groups together. The start warns if the budget cuts a {@code pendingMax},
+ * {@code unsyncedBytesMax}, {@code cacheBytes}, {@code snapshotChunkBytes} or {@code outboundBytesMax} that is not the
+ * default.
+ *
  * <p>Thread-safe.
  */
 public final class OptionMemory {

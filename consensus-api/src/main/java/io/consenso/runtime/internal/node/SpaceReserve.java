@@ -2,7 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.node;
 
-/** Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to read. */
+/**
+ * Tells whether the storage of a node has space, and how much of its reserve commands may still use. Thread-safe to
+ * read.
+ *
+ * <p>When less than the reserve is free, a node still makes up to 32 writes, of 4 MiB in total, so that commands in
+ * progress complete. These writes, and elections, use the part of the journal that is allocated but unused. Until there
+ * is space again, the last commands get their seal only with {@code replyAfterSeal}.
+ */
 public final class SpaceReserve {
     /** When space is low, this much of the reserve is used to complete the commands that are in progress. */
     private static final long GRACE_BYTES = 4L << 20;

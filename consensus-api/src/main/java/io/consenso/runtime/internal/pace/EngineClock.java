@@ -22,6 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A <em>slowdown</em> of n divides the speed by 2<sup>n</sup>. The leader chooses it and reports it in its frames.
  * A replica that has just started, or whose leader has sent one of the {@link StopNotices}, runs at full speed. It slows
  * down by one step with each attempt to elect a leader. Loop lane only.
+ *
+ * <p>After a failed election, further attempts slow down to at most a quarter of the group's slowdown. After a failed
+ * process, they are that slow from the beginning, because many groups elect at once. A member that returns restores the
+ * full speed.
  */
 final class EngineClock {
     private static final int SLOWDOWN_MAX = 6;

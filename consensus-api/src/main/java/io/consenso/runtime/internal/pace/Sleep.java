@@ -30,9 +30,9 @@ import java.util.function.BooleanSupplier;
  * protocol then continue. A follower that hears nothing from the leader wakes it before its election timeout ends.
  * Learners and witnesses have no election timeout, so they wake all members.
  *
- * <p>Loop lane only.
- *
  * <p>The leader of a sleeping group sends a member that does not answer only one frame per {@code sleepAfter}.
+ *
+ * <p>Loop lane only.
  */
 final class Sleep {
     private final PeerId self;

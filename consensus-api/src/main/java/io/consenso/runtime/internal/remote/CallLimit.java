@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.remote;
 
-/** Limits the number and the bytes of the calls of remote clients that are in progress. Any thread. */
+/**
+ * Limits the number and the bytes of the calls of remote clients that are in progress. Any thread.
+ *
+ * <p>A remote query of up to 256 bytes counts as no bytes, and a longer one counts twice. The calls of {@code Admin}
+ * have the same limit on bytes.
+ */
 final class CallLimit {
     /** Requests up to this length are limited only by their number, like the queries of the replica's own process. */
     private static final int SHORT_REQUEST_BYTES = 256;

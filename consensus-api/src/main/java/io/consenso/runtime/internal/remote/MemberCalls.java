@@ -30,6 +30,9 @@ import org.slf4j.Logger;
 /**
  * Forwards administrative requests to the leader or to another member. A call first asks for one of the {@link Tickets}.
  * Until it has one, nothing is executed, so it can follow a new leader. Then it stays with the issuer. Thread-safe.
+ *
+ * <p>The caller asks for a ticket every 200 ms, and only a member gets an answer. The receiver remembers the last 1,024
+ * tickets.
  */
 public final class MemberCalls implements Transport.Receiver {
     private static final Logger LOG = ForeignText.logger(MemberCalls.class);

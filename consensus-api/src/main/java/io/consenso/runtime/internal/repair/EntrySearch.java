@@ -27,6 +27,11 @@ import java.util.TreeMap;
  * <p>Sometimes no election is possible without this replica, as in a group of two voters. Then the answers of all other
  * voters with data decide, provided that every write quorum contains one of them. Together they have each committed
  * entry.
+ *
+ * <p>So a repair can wait in two cases. It may wait for a voter that is down, if no running member knows that the
+ * damaged entries were committed, or in Multi-Paxos if the last entry of a witness is damaged. It waits for good if the
+ * intact voters are no majority, an election began after the damaged entries, and no member knows that they were
+ * committed. The operator must then continue with an intact replica.
  */
 final class EntrySearch {
     /** Limits the reads in one run of the loop. */

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
  * snapshot is kept for it.
  *
  * <p>Each request keeps that log, and prevents a new snapshot, for 10 s. The requests without data come every 2.5 s,
- * and the peer fetches no other snapshot meanwhile. If the group writes more than {@code catchUpBytesMax} in that time,
- * this replica logs a warning, takes a new snapshot and compacts its log, and the peer starts again.
+ * and the peer fetches no other snapshot meanwhile. If the group writes more than {@code catchUpBytesMax} before the
+ * peer has caught up, this replica logs a warning, takes a new snapshot and compacts its log, and the peer starts
+ * again.
  */
 public final class SnapshotServer {
     private static final Logger LOG = ForeignText.logger(SnapshotServer.class);

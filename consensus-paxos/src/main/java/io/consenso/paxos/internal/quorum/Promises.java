@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * parts instead of checking the slots could then miss a vote.
  *
  * <p>A repeated {@code Prepare} begins at the first missing slot, because a full queue would drop the same parts again.
+ *
+ * <p>A promise does not count for a slot whose vote it reports as damaged. If too few promises count, the slot is
+ * <em>undecidable</em>. The leader then asks the missing voters with each heartbeat and continues with other slots, but
+ * nothing after this slot is applied.
  */
 public final class Promises {
     private final long ballot;

@@ -30,6 +30,9 @@ import org.slf4j.Logger;
  *   <li>The other parts of the copy replace the old ones, which are deleted last. After a crash, the next opening
  *       continues here.
  * </ol>
+ *
+ * <p>The copy cuts off a torn write of the old database, checks every checksum and count, and drops an unfinished
+ * fetch.
  */
 @Internal
 public final class Migration {

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The functions must depend only on their arguments. They run on the leader, and each replica tries them on a few
  * rows when it opens its state. If one throws on the leader, the migration stops until a corrected build leads. Rows
  * that are already converted stay, unless that build names other tables in its steps.
+ *
+ * <p>After a function has thrown, the leader tries again, with pauses that grow from 1 s to 30 s.
  */
 public final class MigrationStep {
     private final int version;

@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Computes one part of a migration on the leader: first the dirty keys, then further rows. Changes no row. */
+/**
+ * Computes one part of a migration on the leader: first the dirty keys, then further rows. Changes no row.
+ *
+ * <p>A part aims at 4 ms and 256 KiB, and has at most 2,048 rows.
+ */
 final class PartBuilder {
     /** Only a part with a single row is longer. */
     private static final int BYTES_MAX = 256 << 10;

@@ -44,6 +44,10 @@ import org.rocksdb.DBOptions;
  * <p>A later build can add tables. If it no longer names a table, the rows stay. To convert, fill or drop tables, it
  * declares {@link #migrationSteps}.
  *
+ * <p>Each snapshot verifies RocksDB's checksums in the new files, except blob files. If one is damaged, the replica
+ * discards that snapshot and fetches the state of another member. In a group of one, it halts instead, and rebuilds the
+ * file from its log at the next start.
+ *
  * @param <C> the commands
  * @param <Q> the queries
  * @param <R> the replies to commands and queries
@@ -114,6 +118,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /**
      * Returns the native memory for the cache and the memtables; at least 1 MiB, by default 128 MiB. Memtables that wait for
      * their flush can exceed it by half. The write batch takes a 32nd of this size in the heap, but at most 4 MiB.
+     *
+     * <p>A snapshot flushes the memtables. Commands run during the first quarter of a second, so larger memtables can
+     * cause a pause.
      */
     protected long memoryBytes() {
         return 128 << 20;
@@ -131,6 +138,26 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /**
      * Fills the empty tables from a snapshot that is a stream. Override it to import the snapshots of the state machine that
      * the group had before. By default, reads what {@link #writeSnapshot} writes by default.
+     *
+     * <p>In this example, the earlier state machine wrote a count, followed by pairs of name and number:
+     *
+     * <pre>{@code
+     * public int directoriesFrom() { return 2; }
+     *
+     * protected void readSnapshot(InputStream stream, TableLoader tables) throws IOException {
+     *     var in = new DataInputStream(stream);
+     *     for (long rows = in.readLong(); rows > 0; rows--) tables.put(STOCK, in.readUTF(), in.readLong());
+     * }
+     *
+     * protected void writeSnapshot(TableView view, OutputStream stream) throws IOException {
+     *     var out = new DataOutputStream(stream);
+     *     out.writeLong(view.scan(STOCK.all()).count());
+     *     for (var row : (Iterable<Map.Entry<String, Long>>) view.scan(STOCK.all())::iterator) {
+     *         out.writeUTF(row.getKey());
+     *         out.writeLong(row.getValue());
+     *     }
+     * }
+     * }</pre>
      */
     protected void readSnapshot(InputStream in, TableLoader tables) throws IOException {
         RowStream.read(in, tables);

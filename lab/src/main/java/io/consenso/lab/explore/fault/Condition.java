@@ -23,7 +23,7 @@ public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
     public enum Kind {
         /** The power is off. */
         DOWN(true),
-        /** Frames from and to the replica are delayed. */
+        /** Frames from and to the replica take 20 ms. */
         LATE(true),
         /** Writes of the log do not return. */
         HANG(true),
@@ -41,7 +41,7 @@ public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         RETURN(false),
         /** The power fails, and the replica starts again with its snapshot and its last entry damaged. */
         DAMAGE(false),
-        /** The process stands still for longer than an election takes. */
+        /** The process stands still for 2.5 election timeouts, which is longer than an election takes. */
         PAUSE(false),
         /** The replica takes a snapshot and deletes its log. */
         COMPACT(false),
@@ -49,7 +49,7 @@ public record Condition(Kind kind, Nodes nodes, Nodes others, String message) {
         CUT(true),
         /** All frames in one direction are lost. */
         MUTE(true),
-        /** One kind of message is lost in one direction. */
+        /** One kind of message is lost in one direction. "Inquiry" means the frames of the autopilots. */
         LOSE(true);
 
         /** The ways to lose a disk. */

@@ -24,6 +24,8 @@ import java.util.function.Supplier;
  *
  * <p>Of a watched map, a client asks for the longest prefix that its watchers share. Every process expires dead
  * clients, so it also receives about 25 bytes for each client with a lease, at the start and at each renewal.
+ *
+ * <p>If the names and prefixes that a client watches exceed 30 KiB, it receives the changes of all maps.
  */
 public final class RecentEvents implements MachineObserver {
     private static final long NEVER = Long.MAX_VALUE;

@@ -34,6 +34,8 @@ import java.util.List;
  * <p>Each process first publishes its own socket, then connects to all others. So of two processes that start together,
  * at least one finds the other. If a process has ended, its socket refuses connections, and the file is deleted. Names
  * are random and never reused, so no other process can listen there again.
+ *
+ * <p>On a network file system, the socket only keeps out processes of the same machine.
  */
 public final class OwnerSocket implements Closeable {
     private static final String PREFIX = "OWNER-";

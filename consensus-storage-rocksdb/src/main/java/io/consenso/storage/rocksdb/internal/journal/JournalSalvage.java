@@ -17,6 +17,9 @@ import java.util.List;
  *
  * <p>The record and each entry have a CRC-32C. This checksum is linear: the mismatch of an entry determines by how much its
  * damage changes the checksum of the record. If that explains the whole mismatch of the record, the rest of it is intact.
+ *
+ * <p>The storage opens if only the entries of a record are damaged. It refuses other damage in a record if a later
+ * record exists or the mark covers it.
  */
 public final class JournalSalvage {
     private JournalSalvage() {}

@@ -22,6 +22,11 @@ import org.slf4j.Logger;
 /**
  * The first writes of a storage, after all checks: the new incarnation goes to the journal, then to the identity file.
  * They work on a full disk, with the space that the storage has allocated earlier.
+ *
+ * <p>The last record is written again. Until the new copy is on disk, no file with an older copy is deleted or reused.
+ * On a full disk, the copy may not fit. If the record is known to be on disk, an empty record follows it instead. The
+ * block for {@code STORAGE} then comes from the end of an unused journal file, and {@code STORAGE.tmp} keeps one for
+ * the next start.
  */
 public record IncarnationStart(
         Path directory, StorageOpening.Opened opened, SpaceBudget budget, SegmentPool pool, Journal journal) {

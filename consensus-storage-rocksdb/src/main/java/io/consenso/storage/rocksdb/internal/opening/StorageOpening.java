@@ -51,6 +51,10 @@ import org.rocksdb.WriteBatch;
  *       ahead, never behind.
  *   <li>Everything that exists is checked before anything is written.
  * </ol>
+ *
+ * <p>On a full disk, RocksDB is opened only for reading until the first checkpoint. If the stamp in the mark does not
+ * match, all files and directories are synced, and the journal's blocks of zeros are written again, because they may be
+ * holes.
  */
 public final class StorageOpening {
     private final Path directory;

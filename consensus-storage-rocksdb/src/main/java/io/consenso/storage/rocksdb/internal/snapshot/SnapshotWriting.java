@@ -18,6 +18,9 @@ import java.util.zip.CRC32C;
 /**
  * Writes a snapshot to a temporary file. The file already has the final format, but {@link #commit} adds the footer.
  * Not thread-safe.
+ *
+ * <p>The reserve that a snapshot must leave on the disk is at least two files of the journal. If a snapshot does not
+ * fit or cannot be written, its file is deleted.
  */
 final class SnapshotWriting implements Writing {
     private static final long CHECK_BYTES = 1 << 20;

@@ -23,6 +23,9 @@ import org.slf4j.Logger;
  *   <li>Space is <i>short</i> when the logs take more than is free above the reserve. Until then, RocksDB has room to
  *       rewrite all its tables. From then on, the {@code Reclaimer} frees space.
  * </ul>
+ *
+ * <p>Each start takes one block of the journal, and the storage keeps a sixty-fourth of a file for that. So with the
+ * default options, a node starts at least 15 times on a disk that stays full.
  */
 public final class SpaceBudget {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);

@@ -46,6 +46,8 @@ import org.rocksdb.WriteOptions;
 /**
  * A RocksDB database and all native objects that belong to it. A native call on a closed database crashes the JVM. So
  * each call holds a read lock, and {@link #close()} takes the write lock.
+ *
+ * <p>Tables have a Bloom filter, so that a damaged block does not hide the keys of other tables.
  */
 @SuppressWarnings("try") // javac warns about a resource that its try block does not use
 public final class Database implements AutoCloseable {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads everything that a storage contains when it is opened: first RocksDB, then the records of the journal in the
  * order of their sequence numbers. Checks that nothing is damaged or missing. Writes nothing.
+ *
+ * <p>The storage also opens if a damaged block of a table has only entries, and reports them for a repair.
  */
 public final class Recovery {
     private static final int READ_BYTES = 256 << 10;

@@ -29,6 +29,9 @@ import org.slf4j.Logger;
 /**
  * Frees space when the {@link SpaceBudget} says that it is short, and after groups were removed. Its thread looks once
  * per second and after each new file of the journal, so it needs no write, and it repeats each step that has failed.
+ *
+ * <p>The storage deletes files of its journal, and compacts RocksDB if the result fits. Meanwhile it refuses commands
+ * that would take the space for that result. The space of a removed group comes back in the same way.
  */
 public final class Reclaimer implements Closeable {
     private static final Logger LOG = ForeignText.logger(Logging.NAME);

@@ -15,6 +15,15 @@
  * <p>The operator replaces a disk with {@code replaceLostStorage}, with {@code replaceStorage}, or by a removal and an
  * addition. Sometimes the lost disk returns in place of the new one, or {@code wiped-disk} mounts an earlier disk of
  * the node.
+ *
+ * <p>Without the autopilot, a run destroys only data that the group can replace:
+ *
+ * <ul>
+ *   <li>It damages fewer than half of the voters' disks. This also holds for the voters of every requested change.
+ *   <li>It spares a disk that may hold the only copy of a command because a witness completed the majority.
+ *   <li>It spares a disk if the other voters are too few for fixed quorum sizes.
+ *   <li>Until every node has a vote, a disk can be lost, but not damaged in other ways.
+ * </ul>
  */
 @NullMarked
 package io.consenso.testkit.trial.internal.run;

@@ -29,6 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Performs the handshake, in which both sides check the identity of the peer. The dialer sends Hello. The acceptor
  * replies with Hello and its verdict. The dialer replies with its verdict. If both sides accept, a {@link Connection}
  * replaces this handler.
+ *
+ * <p>A peer may already be connected when its {@code Hello} arrives. If the {@code instance} is the same, the new
+ * connection replaces the old one, unless only the old one was made by the peer with the smaller id. In that case, and
+ * if the {@code instance} differs, the acceptor pings the old connection before it answers:
+ *
+ * <ul>
+ *   <li>If the old one answers, the new one is refused, because two processes have the same id. If it is the same
+ *       process, the new one is closed without a reason.
+ *   <li>If the old one is closed, the new one is accepted.
+ *   <li>If the old one is silent for half of {@code idleTimeout} or of {@code handshakeTimeout}, whichever is less, it
+ *       is closed, and the new one is accepted.
+ * </ul>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel, which channelInactive handles
 final class HandshakeHandler extends ChannelInboundHandlerAdapter {

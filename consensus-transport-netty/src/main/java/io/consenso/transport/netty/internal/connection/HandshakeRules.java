@@ -12,7 +12,21 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the Hello message of this process and checks the Hello of a peer. */
+/**
+ * Creates the Hello message of this process and checks the Hello of a peer.
+ *
+ * <p>A side refuses the connection if:
+ *
+ * <ul>
+ *   <li>there is no common protocol version, or the cluster differs;
+ *   <li>the {@code Hello} is for another peer, or comes from another peer than the called one;
+ *   <li>the dialer is unknown, and {@code acceptsUnknownPeers} is off or the acceptor has too many peers or
+ *       connections;
+ *   <li>the dialer is a client, and the acceptor has no place for it;
+ *   <li>with TLS, the other side has no trusted certificate and is not an accepted anonymous client;
+ *   <li>with TLS, the certificate of a member lacks the URI {@code consenso:member:ID}.
+ * </ul>
+ */
 public final class HandshakeRules {
     /** Limits the memory that callers with ever new ids can use. */
     private static final int PEERS_MAX = 1_000;
