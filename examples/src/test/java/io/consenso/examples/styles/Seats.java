@@ -7,7 +7,6 @@ import io.consenso.Command;
 import io.consenso.StateMachine;
 
 /** The guest of each seat. Every replica executes the same command with the same result. */
-// tag::active[]
 final class Seats extends Named implements StateMachine {
     @Override
     public Bytes apply(Command command) {
@@ -16,4 +15,3 @@ final class Seats extends Named implements StateMachine {
         return Bytes.ofUtf8(holder == null ? "yours" : "taken by " + holder);
     }
 }
-// end::active[]
