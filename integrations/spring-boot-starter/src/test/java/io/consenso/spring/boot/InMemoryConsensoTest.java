@@ -53,7 +53,6 @@ class InMemoryConsensoTest {
     @Autowired
     ApplicationContext context;
 
-    // tag::test[]
     @Autowired
     TypedGroup<Long, ?, Long, ?> tally;
 
@@ -66,7 +65,6 @@ class InMemoryConsensoTest {
         cluster.disconnectLeader("tally");
         assertThat(tally.propose(1L).join()).isEqualTo(before + 1);
     }
-    // end::test[]
 
     @Test
     void overridesTheConfigurationForProduction() {

@@ -8,7 +8,6 @@ import io.consenso.SimpleStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 
-// tag::machine[]
 @ReplicatedGroup("tally")
 class Tally extends SimpleStateMachine<Long, Long> {
     private long sum;
@@ -33,4 +32,3 @@ class Tally extends SimpleStateMachine<Long, Long> {
         sum = Bytes.readFrom(in).toLong();
     }
 }
-// end::machine[]
