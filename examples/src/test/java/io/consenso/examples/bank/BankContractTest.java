@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.examples.bank;
 
-// tag::contract[]
 import io.consenso.Bytes;
 import io.consenso.StateMachine;
 import io.consenso.testkit.StateMachineContract;
@@ -24,4 +23,3 @@ class BankContractTest extends StateMachineContract {
         return Bank.balance("account" + random.nextInt(10));
     }
 }
-// end::contract[]
