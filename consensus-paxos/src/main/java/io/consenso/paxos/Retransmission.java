@@ -11,7 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the proposals of one leader again that a voter has not voted for in time, one message after the other. */
+/**
+ * Sends the proposals of one leader again that a voter has not voted for in time, one message after the other.
+ *
+ * <p>The repetitions come less and less often. The first one waits twice as long as the last vote of this voter took,
+ * but at least a heartbeat interval.
+ *
+ * <p>Only a regular heartbeat resets the heartbeat timer, and only a repetition delays the next repetition. Otherwise
+ * frequent reads would keep a lost proposal from being repeated.
+ */
 final class Retransmission {
     private final Node node;
     private final Peers peers;

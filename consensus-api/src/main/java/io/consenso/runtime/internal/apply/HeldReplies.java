@@ -22,6 +22,11 @@ import org.slf4j.Logger;
 /**
  * Holds replies until the log confirms their outcomes; see {@code ReplicaOptions.Builder.replyAfterSeal}. Their commands
  * stay unanswered meanwhile, so they fail as any other at the deadline, at a halt and on close. Apply lane only.
+ *
+ * <p>With {@code replyAfterSeal}, a reply waits for a committed seal that matches, or comes from a restored snapshot.
+ *
+ * <p>A replica holds at most 16 MiB of replies, or one longer reply, and drops the oldest first. A local command then
+ * fails with {@code OutcomeUnknown}, and a remote client asks again.
  */
 final class HeldReplies implements ReplyGate {
     private static final Logger LOG = ForeignText.logger(HeldReplies.class);
