@@ -4,7 +4,9 @@ package io.consenso;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the result of a request, and keeps the behaviour of its future. */
 @Internal
@@ -17,8 +19,8 @@ public final class MappedFuture {
      */
     public static <A, B> CompletableFuture<B> of(
             CompletableFuture<A> request, Function<? super A, ? extends B> convert) {
-        CompletableFuture<B> converted = new CompletableFuture<>();
-        var unused = request.whenComplete((value, failure) -> {
+        Converted<B> converted = new Converted<>();
+        RequestFuture.whenDone(request, (value, failure) -> {
             if (failure != null) {
                 boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
                 converted.completeExceptionally(isWrapped ? failure.getCause() : failure);
@@ -30,11 +32,39 @@ public final class MappedFuture {
                 converted.completeExceptionally(t);
             }
         });
-        var unusedToo = converted.whenComplete((value, failure) -> {
-            if (!request.isDone()) {
-                request.cancel(false);
-            }
-        });
+        converted.follow(request);
         return converted;
+    }
+
+    /** Its callbacks count as those of the request. It is its own first callback, which saves an object. */
+    private static final class Converted<B> extends RequestFuture<B>
+            implements BiConsumer<@Nullable B, @Nullable Throwable> {
+        /** Null once this future is done, so that it does not keep the raw reply in memory. */
+        private @Nullable CompletableFuture<?> request;
+
+        private boolean isFollowing;
+
+        void follow(CompletableFuture<?> source) {
+            request = source;
+            whenDone(this, this);
+            isFollowing = true;
+        }
+
+        @Override
+        void noteCallback() {
+            super.noteCallback();
+            if (isFollowing && request instanceof RequestFuture<?> source) {
+                source.noteCallback();
+            }
+        }
+
+        @Override
+        public void accept(@Nullable B value, @Nullable Throwable failure) {
+            CompletableFuture<?> source = request;
+            request = null;
+            if (source != null && !source.isDone()) {
+                source.cancel(false);
+            }
+        }
     }
 }

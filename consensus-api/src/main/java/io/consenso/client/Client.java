@@ -15,6 +15,7 @@ import io.consenso.GroupPosition;
 import io.consenso.Health;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.RequestFuture;
 import io.consenso.Version;
 import io.consenso.runtime.internal.feed.Subscriptions;
 import io.consenso.runtime.internal.node.Callbacks;
@@ -72,6 +73,7 @@ public final class Client implements GroupCalls, AutoCloseable {
     private final ClientOptions options;
     private final Host host;
     private final Host.Lane lane;
+    private final Callbacks callbacks;
     private final Submissions submissions;
     private final Completions completions;
     private final long timeoutNanos;
@@ -94,7 +96,7 @@ public final class Client implements GroupCalls, AutoCloseable {
         this.host = host;
         timeoutNanos = nanosOf(options.requestTimeout());
         lane = host.lightLane(group + "-client");
-        Callbacks callbacks = new Callbacks("client of " + group, host, List.of());
+        callbacks = new Callbacks("client of " + group, host, List.of());
         submissions = new Submissions(
                 options,
                 transport.frameBytesMax() - REQUEST_OVERHEAD_BYTES,
@@ -271,11 +273,12 @@ public final class Client implements GroupCalls, AutoCloseable {
 
     /**
      * Returns whether this client can still use its group. It is not live if it is closed, or if a request has shown that
-     * another history has replaced its own. Members that do not answer change nothing. Never blocks.
+     * another history has replaced its own. It is not ready while so many callbacks block that it refuses requests.
+     * Members that do not answer change nothing. Never blocks.
      */
     public Health health() {
         Optional<String> end = isClosed ? Optional.of(ForeignText.reason(Submissions.closed())) : routes.end();
-        return new Health(end.isEmpty(), end);
+        return new Health(end.isEmpty(), end.or(callbacks::problem));
     }
 
     /** Returns the operations of an operator. They use this client. */
@@ -303,7 +306,7 @@ public final class Client implements GroupCalls, AutoCloseable {
             }
         });
         if (submissions.add(call) && isDroppable) {
-            var unusedToo = call.future.whenComplete((value, failure) -> {
+            RequestFuture.whenDone(call.future, (value, failure) -> {
                 submissions.drop(call);
                 answer.cancel(false);
             });

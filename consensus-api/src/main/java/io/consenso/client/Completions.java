@@ -197,7 +197,7 @@ final class Completions {
     }
 
     private void bypass(Request<?> request) {
-        bypass.complete(() -> complete(request));
+        bypass.complete(request.future, () -> complete(request));
     }
 
     /**

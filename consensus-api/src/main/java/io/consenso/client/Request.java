@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.client;
 
+import io.consenso.RequestFuture;
 import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.spi.Surroundings;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of the application, from its submission until its future completes. */
 abstract class Request<T> implements Surroundings.Action<RuntimeException> {
-    final CompletableFuture<T> future = new CompletableFuture<>();
+    final CompletableFuture<T> future = new RequestFuture<>();
     final boolean isOfLibrary = LibraryCalls.isInside();
     final int bytes;
     final long deadlineNanos;

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * runs share one wake-up, and their commands share frames. Thread-safe.
  */
 final class Submissions {
+    /** Enough for the keep-alives and the polls of a coordination client. */
+    private static final int LIBRARY_RESERVE = 8;
+
     private final ClientOptions options;
     private final int requestBytesMax;
     private final Host host;
@@ -26,6 +29,7 @@ final class Submissions {
     // Guarded by this.
     private List<Request<?>> waiting = new ArrayList<>();
     private int pending;
+    private int pendingOfLibrary;
     private long pendingBytes;
     private boolean isLaneWoken;
     private boolean isClosed;
@@ -85,6 +89,7 @@ final class Submissions {
             if (!request.isReleased) {
                 request.holdsPlace = true;
                 pending++;
+                pendingOfLibrary += request.isOfLibrary ? 1 : 0;
                 pendingBytes += request.bytes;
             }
             mustWake = !Thread.currentThread().equals(collector) && needsWakeUp();
@@ -100,10 +105,17 @@ final class Submissions {
                 || (pending > 0 && pendingBytes + request.bytes > options.pendingBytesMax());
         if (isClosed) {
             throw closed();
-        } else if (isFull && !request.isReleased) {
+        } else if (isFull && !request.isReleased && !hasReserve(request)) {
             throw new ConsensusException.Overloaded(
                     pending + " requests of " + pendingBytes + " bytes are unanswered in this client");
         }
+    }
+
+    /** Replies that wait behind a callback keep their places. They must not keep a lease from being renewed. */
+    private boolean hasReserve(Request<?> request) {
+        return request.isOfLibrary
+                && pendingOfLibrary < pending
+                && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax());
     }
 
     /** Returns true once for the waiting requests. The caller must then wake the lane. */
@@ -162,6 +174,7 @@ final class Submissions {
         if (request.holdsPlace) {
             request.holdsPlace = false;
             pending--;
+            pendingOfLibrary -= request.isOfLibrary ? 1 : 0;
             pendingBytes -= request.bytes;
         }
     }

@@ -59,7 +59,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>If your code blocks</b>, heartbeats, elections, log writes and other groups continue. Every command and query
  * completes within 300 ms after its deadline, even if the state machine or up to 255 callbacks never return. With more,
- * new requests fail at once. Only {@link #close()} waits for running code. A backlog of virtual threads delays only their
+ * new requests fail at once, and only futures without callbacks keep their deadlines.
+ * Only {@link #close()} waits for running code. A backlog of virtual threads delays only their
  * own calls.
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods

@@ -5,8 +5,6 @@ package io.consenso.spi;
 import io.consenso.Internal;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadFactory;
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Surroundings {
-    private static final int PLACE_FRAMES = 6;
-
     private static final Surroundings LIBRARY = new Surroundings(Surroundings.class.getClassLoader());
 
     /** From this version of Java on, threads have no access control context. */
@@ -46,20 +42,6 @@ public final class Surroundings {
 
     private Surroundings(@Nullable ClassLoader loader) {
         this.loader = loader;
-    }
-
-    /**
-     * Returns a number for the place in the code of the callback that has this stack. Only its outermost frames count,
-     * because the inner ones change while it waits, and those below it depend on the thread that its lane has got.
-     */
-    public static int placeOf(StackTraceElement[] stack) {
-        List<StackTraceElement> frames = Arrays.stream(stack)
-                .takeWhile(frame -> !frame.getClassName().equals(Surroundings.class.getName()))
-                .filter(frame -> !"java.base".equals(frame.getModuleName())
-                        && !frame.getClassName().contains("$$Lambda"))
-                .toList();
-        return frames.subList(Math.max(0, frames.size() - PLACE_FRAMES), frames.size())
-                .hashCode();
     }
 
     /** Returns the surroundings with the context class loader of the calling thread. */

@@ -2,23 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.internal.calls;
 
+import io.consenso.RequestFuture;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks requests to a remote client whose futures have only callbacks of the library, which never block. The client completes
- * them in order on a lane of their own, so that no callback of the application delays the renewal of a lease.
+ * Marks requests whose futures have only callbacks of the library, which never block. Callbacks of the application that
+ * block cause no refusal of them. A remote client also completes them in order on a lane of their own, so that no such
+ * callback delays the renewal of a lease.
  */
 public final class LibraryCalls {
     private static final ThreadLocal<@Nullable Boolean> IS_INSIDE = new ThreadLocal<>();
 
     private LibraryCalls() {}
 
-    /** Marks the requests that the call makes on this thread. */
-    public static <T> T make(Supplier<T> call) {
+    /** Marks the request that the call makes on this thread. */
+    public static <T> CompletableFuture<T> make(Supplier<CompletableFuture<T>> call) {
         IS_INSIDE.set(true);
         try {
-            return call.get();
+            CompletableFuture<T> future = call.get();
+            RequestFuture.markAsOfLibrary(future);
+            return future;
         } finally {
             IS_INSIDE.remove();
         }

@@ -95,7 +95,7 @@ abstract class MessagePassingElection<M> implements Election {
         List<Send<M>> listen(ElectionListener listener) {
             listeners.add(listener);
             Optional<Leadership> now = current;
-            callbacks.tell(listener, added -> added.onLeader(now));
+            callbacks.tellUrgently(listener, added -> added.onLeader(now));
             return List.of();
         }
 
@@ -108,7 +108,7 @@ abstract class MessagePassingElection<M> implements Election {
                     // Before the messages that let another process lead.
                     callbacks.tellAndWait(listeners, listener -> listener.onLeader(now));
                 } else {
-                    listeners.forEach(each -> callbacks.tell(each, listener -> listener.onLeader(now)));
+                    listeners.forEach(each -> callbacks.tellUrgently(each, listener -> listener.onLeader(now)));
                 }
             }
         }

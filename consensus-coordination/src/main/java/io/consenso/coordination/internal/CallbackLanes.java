@@ -3,20 +3,24 @@
 package io.consenso.coordination.internal;
 
 import io.consenso.ForeignText;
+import io.consenso.RequestFuture;
 import io.consenso.coordination.ApplicationCalls;
+import io.consenso.internal.calls.CallbackLog;
+import io.consenso.internal.calls.SpareLanes;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -26,14 +30,15 @@ import org.slf4j.Logger;
 /**
  * Calls listeners and completes futures, one at a time and in order. If a call has waited for 100 ms, the slow calls before
  * it keep their lanes, and the others continue on a new one. The calls of one listener never overlap and keep their order.
- * Thread-safe.
+ *
+ * <p>At most 256 calls block like that. Then only futures without callbacks and urgent calls pass, each kind on a few spare
+ * lanes. Thread-safe.
  */
 public final class CallbackLanes {
     private static final Logger LOG = ForeignText.logger(CallbackLanes.class);
     private static final long WAIT_NANOS_MAX = Duration.ofMillis(100).toNanos();
     private static final long SLOW_NANOS = Duration.ofMillis(2).toNanos();
-    private static final long BLOCKED_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final int PLACES_MAX = 64;
+    private static final long PASS_NANOS = Duration.ofMillis(50).toNanos();
     private static final int SEEN_MAX = 1_000;
     private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
@@ -41,17 +46,22 @@ public final class CallbackLanes {
     private final Host host;
     private final Surroundings surroundings = Surroundings.capture();
     private final Host.Lane control;
+    private final SpareLanes spareForFutures;
+    private final SpareLanes spareForUrgent;
     private final Uses uses = new Uses();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final AtomicReference<CompletableFuture<Void>> awaited = new AtomicReference<>(CompletableFuture.allOf());
 
+    /** Whether the call on the shared lane is slow, and no other lane may take its place. */
+    private volatile boolean isAtLimit;
+
     // Lane of control only.
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
-    private final ArrayDeque<Call> waitingLosses = new ArrayDeque<>();
+    private final ArrayDeque<Call> waitingUrgent = new ArrayDeque<>();
     private final Set<Call> running = new LinkedHashSet<>();
-    private final Set<Integer> loggedPlaces = new HashSet<>();
+    private final CallbackLog log;
 
     /** The listeners that have a lane of their own, with their further calls. */
     private final IdentityHashMap<Object, ArrayDeque<Call>> apart = new IdentityHashMap<>();
@@ -64,11 +74,14 @@ public final class CallbackLanes {
 
     private Host.Lane shared;
     private @Nullable Call current;
+    private int ownLanes;
     private boolean isCheckingWaits;
     private boolean isCheckingBlocks;
 
     private static final class Call {
+        /** The listener, or the future that the task completes. */
         private final Object listener;
+
         private final Runnable task;
         private final long addedNanos;
         private volatile @Nullable Thread thread;
@@ -88,10 +101,18 @@ public final class CallbackLanes {
         this.host = host;
         control = host.lightLane(this.name + "-callback-order");
         shared = newLane();
+        spareForFutures = new SpareLanes(this.name, host);
+        spareForUrgent = new SpareLanes(this.name, host);
+        log = new CallbackLog(this.name, LOG);
+    }
+
+    /** Returns why new requests should be refused: their callbacks would find no lane. */
+    public Optional<String> problem() {
+        return isAtLimit ? Optional.of(CallbackLog.refusal(name, CallbackLog.BLOCKED_MAX)) : Optional.empty();
     }
 
     private Host.Lane newLane() {
-        return surroundings.around(host.lane(name + "-callbacks"));
+        return host.lane(name + "-callbacks");
     }
 
     /** Sends an event to a listener. Logs what it throws. */
@@ -99,8 +120,13 @@ public final class CallbackLanes {
         add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), false);
     }
 
+    /** Like {@link #tell}, but after 100 ms the call passes all others. Use it for all events of a listener, or for none. */
+    public <L> void tellUrgently(L listener, Consumer<L> event) {
+        add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), true);
+    }
+
     /**
-     * Sends an event that the listeners should have before another process acts, and waits for them, but at most 200 ms. Does
+     * Sends an urgent event that the listeners should have before another process acts, and waits for them, but at most 200 ms. Does
      * not wait while the former such event still blocks.
      */
     public <L> void tellAndWait(List<L> listeners, Consumer<L> event) {
@@ -108,7 +134,7 @@ public final class CallbackLanes {
         for (L each : listeners) {
             CompletableFuture<Void> returned = new CompletableFuture<>();
             calls.add(returned);
-            tell(each, listener -> {
+            tellUrgently(each, listener -> {
                 try {
                     event.accept(listener);
                 } finally {
@@ -122,13 +148,13 @@ public final class CallbackLanes {
         }
     }
 
-    /** Runs a task that completes a future of the application. */
-    public void complete(Runnable completion) {
-        complete(completion, false);
+    /** Runs a task that completes this future of the application. */
+    public void complete(CompletableFuture<?> future, Runnable completion) {
+        complete(future, completion, false);
     }
 
-    private void complete(Runnable completion, boolean isLoss) {
-        add(completion, () -> Surroundings.isolate(completion::run), isLoss);
+    private void complete(CompletableFuture<?> future, Runnable completion, boolean isUrgent) {
+        add(future, () -> Surroundings.isolate(completion::run), isUrgent);
     }
 
     /** Returns a future for the application with the outcome of this one. */
@@ -141,8 +167,8 @@ public final class CallbackLanes {
         return handOver(source, true);
     }
 
-    private <T> CompletableFuture<T> handOver(CompletableFuture<T> source, boolean isLoss) {
-        CompletableFuture<T> handed = new CompletableFuture<>();
+    private <T> CompletableFuture<T> handOver(CompletableFuture<T> source, boolean isUrgent) {
+        CompletableFuture<T> handed = new RequestFuture<>();
         // A future that is complete before the application gets it has no callbacks.
         boolean isDone = source.isDone();
         var unused = source.whenComplete((value, failure) -> {
@@ -151,13 +177,13 @@ public final class CallbackLanes {
             if (isDone) {
                 completion.run();
             } else {
-                complete(completion, isLoss);
+                complete(handed, completion, isUrgent);
             }
         });
         return handed;
     }
 
-    private void add(Object listener, Runnable task, boolean isLoss) {
+    private void add(Object listener, Runnable task, boolean isUrgent) {
         if (!uses.begin()) {
             task.run();
             return;
@@ -165,8 +191,8 @@ public final class CallbackLanes {
         Call call = new Call(listener, task, host.nanoTime());
         control.execute(() -> {
             waiting.add(call);
-            if (isLoss) {
-                waitingLosses.add(call);
+            if (isUrgent) {
+                waitingUrgent.add(call);
             }
             proceed();
         });
@@ -178,9 +204,9 @@ public final class CallbackLanes {
             ArrayDeque<Call> behind = apart.get(next.listener);
             if (behind != null) {
                 behind.add(next);
-            } else if (slow.contains(next.listener)) {
-                apart.put(next.listener, new ArrayDeque<>());
-                start(next, newLane());
+            } else if (slow.contains(next.listener) && hasFreeLane()) {
+                ownLanes++;
+                startApart(next, newLane());
             } else {
                 current = next;
                 start(next, shared);
@@ -188,24 +214,39 @@ public final class CallbackLanes {
         }
         if (!isCheckingWaits && !waiting.isEmpty()) {
             isCheckingWaits = true;
-            control.after(Math.max(SLOW_NANOS, WAIT_NANOS_MAX - longestWaitNanos()), this::checkWaits);
+            long pauseNanos = isAtLimit ? PASS_NANOS : SLOW_NANOS;
+            control.after(Math.max(pauseNanos, WAIT_NANOS_MAX - longestWaitNanos()), this::checkWaits);
         }
     }
 
+    private boolean hasFreeLane() {
+        return ownLanes + 1 < CallbackLog.BLOCKED_MAX;
+    }
+
     private Call takeNext() {
-        Call loss = waitingLosses.peek();
-        if (loss == null || (!loss.equals(waiting.peek()) && host.nanoTime() - loss.addedNanos < WAIT_NANOS_MAX)) {
+        Call urgent = waitingUrgent.peek();
+        if (urgent == null
+                || (!urgent.equals(waiting.peek()) && host.nanoTime() - urgent.addedNanos < WAIT_NANOS_MAX)) {
             return waiting.remove();
         }
-        waiting.remove(loss);
-        return waitingLosses.remove();
+        waiting.remove(urgent);
+        return waitingUrgent.remove();
     }
 
     private long longestWaitNanos() {
         return waiting.isEmpty() ? 0 : host.nanoTime() - waiting.element().addedNanos;
     }
 
-    private void start(Call call, Host.Lane lane) {
+    private void startApart(Call call, Executor lane) {
+        ArrayDeque<Call> behind = apart.putIfAbsent(call.listener, new ArrayDeque<>());
+        if (behind == null) {
+            start(call, lane);
+        } else {
+            behind.add(call);
+        }
+    }
+
+    private void start(Call call, Executor lane) {
         call.beganNanos = host.nanoTime();
         running.add(call);
         checkBlocksLater();
@@ -213,7 +254,7 @@ public final class CallbackLanes {
             call.thread = Thread.currentThread();
             threads.add(Thread.currentThread());
             try {
-                call.task.run();
+                surroundings.run(call.task::run);
             } finally {
                 threads.remove(Thread.currentThread());
                 call.thread = null;
@@ -222,15 +263,19 @@ public final class CallbackLanes {
         });
     }
 
-    private void finished(Call call, Host.Lane lane) {
+    private void finished(Call call, Executor lane) {
         running.remove(call);
         ArrayDeque<Call> behind = apart.get(call.listener);
         if (behind == null) {
             current = null;
+            isAtLimit = false;
             proceed();
         } else if (behind.isEmpty()) {
             apart.remove(call.listener);
-            lane.execute(lane::close);
+            if (lane instanceof Host.Lane own) {
+                ownLanes--;
+                own.execute(own::close);
+            }
         } else {
             start(behind.remove(), lane);
         }
@@ -245,11 +290,17 @@ public final class CallbackLanes {
         isCheckingWaits = false;
         Call call = current;
         boolean isLate = longestWaitNanos() >= WAIT_NANOS_MAX;
-        if (isLate && call != null && call.thread != null && !seen.add(call.listener)) {
-            slow.add(call.listener);
-            apart.put(call.listener, new ArrayDeque<>());
-            shared = newLane();
-            current = null;
+        if (call != null && (isAtLimit || (isLate && call.thread != null && !seen.add(call.listener)))) {
+            isAtLimit = !hasFreeLane();
+            if (isAtLimit) {
+                passBlocked(call);
+            } else {
+                slow.add(call.listener);
+                apart.put(call.listener, new ArrayDeque<>());
+                ownLanes++;
+                shared = newLane();
+                current = null;
+            }
         }
         proceed();
         if (!isLate || waiting.isEmpty() || seen.size() > SEEN_MAX) {
@@ -258,10 +309,35 @@ public final class CallbackLanes {
         }
     }
 
+    /** Moves the calls that need not wait for the shared lane to spare ones. */
+    @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
+    private void passBlocked(Call blocking) {
+        log.limitReached(host.nanoTime());
+        for (int left = waiting.size(); left > 0; left--) {
+            Call call = waiting.remove();
+            boolean isUrgent = call.equals(waitingUrgent.peek());
+            if (isUrgent) {
+                waitingUrgent.remove();
+            }
+            if (call.listener == blocking.listener) {
+                waiting.add(call);
+                if (isUrgent) {
+                    waitingUrgent.add(call);
+                }
+            } else if (call.listener instanceof CompletableFuture<?> future && !RequestFuture.mayBlock(future)) {
+                startApart(call, spareForFutures);
+            } else if (isUrgent) {
+                startApart(call, spareForUrgent);
+            } else {
+                waiting.add(call);
+            }
+        }
+    }
+
     private void checkBlocksLater() {
         if (!isCheckingBlocks && !running.isEmpty()) {
             isCheckingBlocks = true;
-            control.after(BLOCKED_NANOS, this::checkBlocks);
+            control.after(CallbackLog.BLOCKED_NANOS, this::checkBlocks);
         }
     }
 
@@ -269,24 +345,12 @@ public final class CallbackLanes {
         isCheckingBlocks = false;
         for (Call call : running) {
             Thread thread = call.thread;
-            if (thread != null && !call.isLogged && host.nanoTime() - call.beganNanos >= BLOCKED_NANOS) {
+            if (thread != null && !call.isLogged && host.nanoTime() - call.beganNanos >= CallbackLog.BLOCKED_NANOS) {
                 call.isLogged = true;
-                logOnce(thread);
+                log.blocked(thread);
             }
         }
         checkBlocksLater();
-    }
-
-    private void logOnce(Thread thread) {
-        StackTraceElement[] frames = thread.getStackTrace();
-        if (loggedPlaces.size() == PLACES_MAX) {
-            loggedPlaces.clear();
-        }
-        if (loggedPlaces.add(Surroundings.placeOf(frames))) {
-            Throwable stack = new Throwable("the stack of the callback, on thread " + thread.getName());
-            stack.setStackTrace(frames);
-            LOG.warn("{}: a callback has blocked for a second; move its work to an executor of your own", name, stack);
-        }
     }
 
     private void endUse() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.coordination.mutex;
 
+import io.consenso.RequestFuture;
 import io.consenso.coordination.internal.CallbackLanes;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ final class PendingGrants implements MutexObserver {
     }
 
     CompletableFuture<MutexGrant> await(long number) {
-        CompletableFuture<MutexGrant> future = new CompletableFuture<>();
+        CompletableFuture<MutexGrant> future = new RequestFuture<>();
         acquires.put(number, future);
         failIfEnded();
         return future;
@@ -80,7 +81,7 @@ final class PendingGrants implements MutexObserver {
         CompletableFuture<MutexGrant> future = acquires.remove(request.number());
         if (future != null) {
             heldUntil.put(grant, untilNanos);
-            callbacks.complete(() -> {
+            callbacks.complete(future, () -> {
                 if (!future.complete(grant)) {
                     onUnwanted.accept(grant);
                 }
@@ -92,7 +93,7 @@ final class PendingGrants implements MutexObserver {
     public void failed(Request request, MutexException why) {
         CompletableFuture<MutexGrant> future = acquires.remove(request.number());
         if (future != null) {
-            callbacks.complete(() -> future.completeExceptionally(why));
+            callbacks.complete(future, () -> future.completeExceptionally(why));
         }
     }
 
@@ -111,7 +112,7 @@ final class PendingGrants implements MutexObserver {
         for (Long number : new ArrayList<>(acquires.keySet())) {
             CompletableFuture<MutexGrant> future = acquires.remove(number);
             if (future != null) {
-                callbacks.complete(() -> future.completeExceptionally(
+                callbacks.complete(future, () -> future.completeExceptionally(
                         new MutexException.Unavailable("the mutex has stopped: " + why.getMessage())));
             }
         }

@@ -42,7 +42,8 @@ import java.util.concurrent.CompletableFuture;
  * asks for grants again after a lease and a quarter, so that the holders of the former history have stopped.
  *
  * <p>Thread-safe. Futures complete and listeners are called one at a time, and never delay a keep-alive. If one of them
- * holds up others for 100 ms, those continue on another thread. The calls of one listener stay in order.
+ * holds up others for 100 ms, those continue on another thread. The calls of one listener stay in order. While 256
+ * of them block, new requests fail with {@code Overloaded}.
  */
 public final class Coordination implements AutoCloseable {
     private final CoordinationClient client;

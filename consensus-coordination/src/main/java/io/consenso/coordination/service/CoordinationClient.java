@@ -6,6 +6,7 @@ import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
 import io.consenso.Health;
+import io.consenso.RequestFuture;
 import io.consenso.coordination.internal.CallbackLanes;
 import io.consenso.coordination.internal.Uses;
 import io.consenso.coordination.service.internal.state.MachineObserver;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -148,7 +150,7 @@ final class CoordinationClient implements MachineObserver {
                 nanosUntilRequests() > 0
                         ? Optional.of(
                                 "the group has a new history; nothing is granted until the former leases have ended")
-                        : outage.problem().or(refusedCandidates::problem));
+                        : outage.problem().or(callbacks::problem).or(refusedCandidates::problem));
     }
 
     /** Returns how long requests must still wait for the grants of a former history. Any thread may call this. */
@@ -189,7 +191,12 @@ final class CoordinationClient implements MachineObserver {
      * @param failsIfBusy whether the request fails with {@link Refusals.Busy} instead of waiting
      */
     CompletableFuture<Grant> acquire(QueueKey key, int permits, int capacity, boolean failsIfBusy, Duration deadline) {
-        return acquires.add(key, permits, capacity, failsIfBusy, deadline);
+        return this.<Grant>refusal().orElseGet(() -> acquires.add(key, permits, capacity, failsIfBusy, deadline));
+    }
+
+    /** Returns a failed future if so many callbacks block that the one of a new request would find no lane. */
+    private <T> Optional<CompletableFuture<T>> refusal() {
+        return callbacks.problem().map(why -> CompletableFuture.failedFuture(new ConsensusException.Overloaded(why)));
     }
 
     /**
@@ -198,16 +205,23 @@ final class CoordinationClient implements MachineObserver {
      */
     <T> CompletableFuture<T> derive(
             CompletableFuture<Grant> acquired, BiFunction<@Nullable Grant, @Nullable Throwable, T> outcome) {
-        CompletableFuture<T> derived = new CompletableFuture<>();
+        CompletableFuture<T> derived = new RequestFuture<>();
+        // A future that fails before the application gets it has no callbacks.
+        boolean isRefused = acquired.isCompletedExceptionally();
         CompletableFuture<Grant> unused = acquired.whenComplete((grant, failure) -> {
             BooleanSupplier delivery = delivery(derived, () -> outcome.apply(grant, failure));
-            callbacks.complete(() -> {
+            Runnable completion = () -> {
                 if (!delivery.getAsBoolean() && grant != null) {
                     grant.giveBack();
                 }
-            });
+            };
+            if (isRefused) {
+                completion.run();
+            } else {
+                callbacks.complete(derived, completion);
+            }
         });
-        CompletableFuture<T> unusedToo = derived.whenComplete((value, failure) -> acquired.cancel(false));
+        RequestFuture.whenDone(derived, (value, failure) -> acquired.cancel(false));
         return derived;
     }
 
@@ -237,26 +251,28 @@ final class CoordinationClient implements MachineObserver {
     }
 
     /** Queries the current state. Any thread may call this. */
-    CompletableFuture<CoordinationReply> query(CoordinationQuery query) {
-        return forApplication(() -> group.query(query));
+    <T> CompletableFuture<T> query(CoordinationQuery query, Function<CoordinationReply, T> convert) {
+        return forApplication(() -> group.query(query), convert);
     }
 
     /** The lane calls for a virtual thread, which could hold a lock of the keep-alives while it waits for a carrier. */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose takes the inner future
-    private CompletableFuture<CoordinationReply> forApplication(Supplier<CompletableFuture<CoordinationReply>> call) {
-        boolean isVirtual = host.isCallerVirtual();
-        return callbacks.handOver(
-                isVirtual
+    private <T> CompletableFuture<T> forApplication(
+            Supplier<CompletableFuture<CoordinationReply>> call, Function<CoordinationReply, T> convert) {
+        CompletableFuture<CoordinationReply> answered = this.<CoordinationReply>refusal()
+                .orElseGet(() -> host.isCallerVirtual()
                         ? CompletableFuture.supplyAsync(call, this::execute).thenCompose(reply -> reply)
                         : call.get());
+        // Before the hand-over, so that the conversion does not count as a callback of the application.
+        return callbacks.handOver(answered.thenApply(convert));
     }
 
     /**
      * Proposes a command of the application. Any thread may call this. Every answered command renews the lease, so a
      * busy process keeps its grants even if there is no room for other commands.
      */
-    CompletableFuture<CoordinationReply> propose(CoordinationCommand.Builder command) {
-        return forApplication(() -> proposeAndRenew(command));
+    <T> CompletableFuture<T> propose(CoordinationCommand.Builder command, Function<CoordinationReply, T> convert) {
+        return forApplication(() -> proposeAndRenew(command), convert);
     }
 
     private CompletableFuture<CoordinationReply> proposeAndRenew(CoordinationCommand.Builder command) {

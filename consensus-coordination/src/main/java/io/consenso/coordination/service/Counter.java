@@ -7,6 +7,7 @@ import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CounterReply;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A linearizable 64-bit counter. It overflows like a {@code long} and does not depend on a lease. An operation takes at
@@ -23,14 +24,12 @@ public final class Counter {
 
     /** Returns the current value. */
     public CompletableFuture<Long> get() {
-        return client.query(CoordinationQuery.newBuilder().setCounter(name).build())
-                .thenApply(reply -> Refusals.accepted(reply).getCounter().getValue());
+        return client.query(CoordinationQuery.newBuilder().setCounter(name).build(), reply -> Refusals.accepted(reply).getCounter().getValue());
     }
 
     /** Adds the number and returns the new value. */
     public CompletableFuture<Long> add(long delta) {
-        return change(ChangeCounter.newBuilder().setName(name).setOperand(delta))
-                .thenApply(CounterReply::getValue);
+        return change(ChangeCounter.newBuilder().setName(name).setOperand(delta), CounterReply::getValue);
     }
 
     /** Sets the value if it is the expected one. Returns whether it was. */
@@ -38,12 +37,10 @@ public final class Counter {
         return change(ChangeCounter.newBuilder()
                         .setName(name)
                         .setExpected(expected)
-                        .setOperand(value))
-                .thenApply(CounterReply::getChanged);
+                        .setOperand(value), CounterReply::getChanged);
     }
 
-    private CompletableFuture<CounterReply> change(ChangeCounter.Builder change) {
-        return client.propose(CoordinationCommand.newBuilder().setChangeCounter(change))
-                .thenApply(reply -> Refusals.accepted(reply).getCounter());
+    private <T> CompletableFuture<T> change(ChangeCounter.Builder change, Function<CounterReply, T> convert) {
+        return client.propose(CoordinationCommand.newBuilder().setChangeCounter(change), reply -> convert.apply(Refusals.accepted(reply).getCounter()));
     }
 }

@@ -9,6 +9,7 @@ import io.consenso.ReadMode;
 import io.consenso.coordination.service.proto.CoordinationCommand;
 import io.consenso.coordination.service.proto.CoordinationQuery;
 import io.consenso.coordination.service.proto.CoordinationReply;
+import io.consenso.internal.calls.LibraryCalls;
 import io.consenso.runtime.Replica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,10 @@ record GroupAccess(
     }
 
     static GroupAccess of(Replica replica) {
-        return new GroupAccess(replica::propose, query -> replica.query(query, ReadMode.LINEARIZABLE), replica::health);
+        return new GroupAccess(
+                command -> LibraryCalls.make(() -> replica.propose(command)),
+                query -> LibraryCalls.make(() -> replica.query(query, ReadMode.LINEARIZABLE)),
+                replica::health);
     }
 
     CompletableFuture<CoordinationReply> propose(CoordinationCommand command) {

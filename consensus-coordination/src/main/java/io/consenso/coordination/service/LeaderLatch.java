@@ -182,7 +182,7 @@ public final class LeaderLatch implements AutoCloseable {
         for (var next = uncalled.poll(); next != null; next = uncalled.poll()) {
             Optional<Leader> leader = leader();
             listeners.add(next);
-            client.callbacks().tell(next, listener -> listener.accept(leader));
+            client.callbacks().tellUrgently(next, listener -> listener.accept(leader));
         }
     }
 
@@ -192,7 +192,7 @@ public final class LeaderLatch implements AutoCloseable {
         Optional<Leader> leader = leader();
         if (!isClosed && !leader.equals(reported)) {
             reported = leader;
-            listeners.forEach(each -> client.callbacks().tell(each, listener -> {
+            listeners.forEach(each -> client.callbacks().tellUrgently(each, listener -> {
                 if (!isClosed) {
                     listener.accept(leader);
                 }

@@ -18,6 +18,7 @@ import io.consenso.coordination.service.proto.KeysQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -43,7 +44,7 @@ public final class SharedMap {
         CoordinationQuery query = CoordinationQuery.newBuilder()
                 .setEntry(EntryQuery.newBuilder().setMap(name).setKey(key))
                 .build();
-        return client.query(query).thenApply(reply -> entry(reply.getEntry()));
+        return client.query(query, reply -> entry(reply.getEntry()));
     }
 
     /** Returns the number of keys, like {@code count("")}. */
@@ -56,8 +57,7 @@ public final class SharedMap {
      * older build answers.
      */
     public CompletableFuture<Integer> count(String prefix) {
-        return queryKeys(CoordinationQuery.newBuilder().setKeyCount(keysOf(prefix)))
-                .thenApply(CoordinationReply::getKeyCount);
+        return queryKeys(CoordinationQuery.newBuilder().setKeyCount(keysOf(prefix)), CoordinationReply::getKeyCount);
     }
 
     /**
@@ -89,29 +89,27 @@ public final class SharedMap {
             throw new IllegalArgumentException(
                     "the limit must be between 1 and " + KEYS_MAX + ", not " + limit + "; keysAfter returns more keys");
         }
-        return queryKeys(CoordinationQuery.newBuilder().setKeys(keys.setLimit(limit)))
-                .thenApply(reply -> List.copyOf(reply.getKeys().getKeysList()));
+        return queryKeys(CoordinationQuery.newBuilder().setKeys(keys.setLimit(limit)), reply -> List.copyOf(reply.getKeys().getKeysList()));
     }
 
-    private CompletableFuture<CoordinationReply> queryKeys(CoordinationQuery.Builder query) {
-        return client.query(query.build()).thenApply(reply -> {
+    private <T> CompletableFuture<T> queryKeys(CoordinationQuery.Builder query, Function<CoordinationReply, T> convert) {
+        return client.query(query.build(), reply -> {
             if (!reply.hasKeys() && !reply.hasKeyCount()) {
                 throw new ConsensusException.NotSupported("cannot list or count the keys of " + ForeignText.quoted(name)
                         + ": the member that answered has an older build; upgrade all members");
             }
-            return reply;
+            return convert.apply(reply);
         });
     }
 
     /** Writes the entry and returns its new version. */
     public CompletableFuture<Long> put(String key, Bytes value) {
-        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)))
-                .thenApply(EntryReply::getVersion);
+        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)), EntryReply::getVersion);
     }
 
     /** Removes the entry and returns it. */
     public CompletableFuture<Optional<VersionedValue>> remove(String key) {
-        return change(entryOf(key)).thenApply(SharedMap::entry);
+        return change(entryOf(key), SharedMap::entry);
     }
 
     /**
@@ -119,13 +117,12 @@ public final class SharedMap {
      * version was different.
      */
     public CompletableFuture<Optional<Long>> compareAndSet(String key, long version, Bytes value) {
-        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)).setExpectedVersion(version))
-                .thenApply(reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
+        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)).setExpectedVersion(version), reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
     }
 
     /** Removes the entry if it has this version. Returns whether it had. */
     public CompletableFuture<Boolean> removeIf(String key, long version) {
-        return change(entryOf(key).setExpectedVersion(version)).thenApply(EntryReply::getChanged);
+        return change(entryOf(key).setExpectedVersion(version), EntryReply::getChanged);
     }
 
     /** Reports the changes of this key when this replica applies them. Close the returned object to stop. */
@@ -152,9 +149,8 @@ public final class SharedMap {
         return ChangeEntry.newBuilder().setMap(name).setKey(key);
     }
 
-    private CompletableFuture<EntryReply> change(ChangeEntry.Builder change) {
-        return client.propose(CoordinationCommand.newBuilder().setChangeEntry(change))
-                .thenApply(reply -> Refusals.accepted(reply).getEntry());
+    private <T> CompletableFuture<T> change(ChangeEntry.Builder change, Function<EntryReply, T> convert) {
+        return client.propose(CoordinationCommand.newBuilder().setChangeEntry(change), reply -> convert.apply(Refusals.accepted(reply).getEntry()));
     }
 
     private static Optional<VersionedValue> entry(EntryReply reply) {

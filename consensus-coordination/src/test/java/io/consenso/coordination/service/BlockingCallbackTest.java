@@ -3,6 +3,7 @@
 package io.consenso.coordination.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -132,6 +134,69 @@ class BlockingCallbackTest {
         assertThat(blocked).isEqualTo(101);
         assertThat(lost).isDone();
         assertThat(late).isCompletedExceptionally();
+        assertThat(leads).containsExactly(false, true, false);
+    }
+
+    @Test
+    @Tag("long")
+    void atTheLimitOfLanesLossesAndFuturesWithoutCallbacksStillPass() {
+        Grant held = lock("held");
+        LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
+        List<Boolean> leads = new ArrayList<>();
+        log.run(() -> {
+            latch.listen(leader -> leads.add(leader.isPresent()));
+            latch.campaign();
+        });
+        log.runLeases(0.1);
+        CompletableFuture<Void> revoked = log.ask(() -> held.lost().thenRun(() -> {}));
+        CompletableFuture<Grant> late = log.ask(() -> client.lock("held").acquire(OneLog.LEASE));
+        log.run(() -> IntStream.range(0, 300).forEach(i -> {
+            var unused = client.counter("counter").add(1).thenRun(() -> {
+                blocked++;
+                log.block(OneLog.LEASE.multipliedBy(3));
+            });
+        }));
+        CompletableFuture<Long> behind = log.ask(() -> client.counter("counter").add(1));
+        log.runLeases(1.1);
+        assertThat(blocked).isEqualTo(256);
+        assertThat(behind).isCompletedWithValue(301L);
+        assertThat(late).isCompletedExceptionally();
+        assertThat(log.ask(held::isHeld)).isTrue();
+        assertThat(logged("256 callbacks")).hasSize(1);
+        assertThat(client.health().problem().orElseThrow()).contains("256 callbacks");
+        assertThat(List.of(
+                        log.ask(() -> client.counter("counter").add(1)),
+                        log.ask(() -> client.lock("other").acquire(LONG))))
+                .allSatisfy(refused ->
+                        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("256 callbacks"));
+
+        log.isRefused = command -> true;
+        log.runLeases(1.1);
+        assertThat(revoked).isDone();
+        assertThat(leads).containsExactly(false, true, false);
+
+        log.isRefused = command -> false;
+        log.runLeases(2);
+        assertThat(blocked).isEqualTo(300);
+        assertThat(client.health().isReady()).isTrue();
+        assertThat(leads).containsExactly(false, true, false, true);
+    }
+
+    @Test
+    void theListenerOfALatchPassesTheBacklogOfFuturesWhoseCallbacksAreShort() {
+        LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
+        List<Boolean> leads = new ArrayList<>();
+        log.run(() -> {
+            latch.listen(leader -> leads.add(leader.isPresent()));
+            latch.campaign();
+        });
+        log.runLeases(0.1);
+        log.run(() -> IntStream.range(0, 500).forEach(i -> {
+            var unused = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
+        }));
+        log.simulation.run(Duration.ofMillis(10));
+        log.run(client::close);
+        log.simulation.run(Duration.ofMillis(200));
         assertThat(leads).containsExactly(false, true, false);
     }
 

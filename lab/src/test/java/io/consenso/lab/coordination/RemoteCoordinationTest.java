@@ -22,6 +22,7 @@ import io.consenso.coordination.service.MapChange;
 import io.consenso.coordination.service.MapWatcher;
 import io.consenso.examples.Protocol;
 import io.consenso.lab.simulate.ReleasedQueries;
+import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.simulation.SimulatedCluster;
@@ -40,9 +41,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -581,6 +584,61 @@ class RemoteCoordinationTest {
         simulation.run(LEASE.multipliedBy(2));
         assertThat(held.lost()).isNotDone();
         assertThat(behind).isNotDone();
+    }
+
+    @Test
+    void repliesThatFillTheClientBehindACallbackCostNoGrant() {
+        start();
+        Remote remote = new Remote("worker", new ClientOptions(LIMIT, Duration.ofHours(1), 8, 1 << 20));
+        Grant held = await(remote.lock());
+        blockAfter(remote.process, 1, () -> remote.client.admin().status());
+        for (int i = 0; i < 40; i++) {
+            simulation.run(SOON);
+            blockAfter(remote.process, 8, () -> remote.client.admin().status());
+        }
+        assertThat(held.lost()).isNotDone();
+    }
+
+    @Test
+    @Tag("long")
+    void callbacksThatBlockAllLanesOfTheClientCostNoGrant() {
+        start();
+        Remote remote = new Remote("worker", ClientOptions.defaults().withRequestTimeout(Duration.ofSeconds(1)));
+        Grant held = await(remote.lock());
+        blockAfter(remote.process, 300, () -> remote.client.admin().status());
+        simulation.run(LEASE.multipliedBy(3));
+        assertThat(held.lost()).isNotDone();
+    }
+
+    @Test
+    @Tag("long")
+    void callbacksThatBlockAllLanesOfTheReplicaCostNoGrant() {
+        SimulatedCluster<CoordinationMachine> members = SimulatedCluster.ofEach(
+                        simulation,
+                        Protocol.RAFT.engine(Protocol.ELECTION_TIMEOUT),
+                        1,
+                        peer -> new CoordinationMachine())
+                .start();
+        PeerId only = members.awaitLeader(LIMIT);
+        Replica replica = members.replica(only).orElseThrow();
+        SimulatedNode process = members.node(only);
+        CoordinationOptions options = CoordinationOptions.of(only).withLease(LEASE);
+        Grant held = members.await(
+                process.call(() -> Coordination.on(replica, members.machine(only), options, process.host())
+                        .lock("lock")
+                        .acquire(LIMIT)),
+                LIMIT);
+        blockAfter(process, 300, () -> replica.checkpoint());
+        simulation.run(LEASE.multipliedBy(2));
+        assertThat(held.lost()).isNotDone();
+        assertThat(replica.health().problem().orElseThrow()).contains("256 callbacks");
+    }
+
+    /** The callbacks of requests that are refused at once do not block. */
+    private static void blockAfter(SimulatedNode process, int count, Supplier<CompletableFuture<?>> call) {
+        process.run(() -> IntStream.range(0, count).forEach(i -> {
+            var unused = call.get().thenRun(() -> process.host().await(new CompletableFuture<>(), LIMIT.toNanos()));
+        }));
     }
 
     @Test

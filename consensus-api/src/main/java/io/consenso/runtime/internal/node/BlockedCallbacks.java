@@ -3,11 +3,9 @@
 package io.consenso.runtime.internal.node;
 
 import io.consenso.ForeignText;
+import io.consenso.internal.calls.CallbackLog;
 import io.consenso.spi.Host;
-import io.consenso.spi.Surroundings;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,18 +14,15 @@ import org.slf4j.Logger;
 /** Logs the stack of a callback that blocks for long, once for each place in the code. Thread-safe. */
 public final class BlockedCallbacks {
     private static final Logger LOG = ForeignText.logger(Callbacks.class);
-    private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SAMPLE_NANOS = Duration.ofMillis(250).toNanos();
-    private static final int PLACES_MAX = 64;
 
-    private final String name;
     private final Host.Lane timers;
 
-    /** The hashes of the logged stacks. Lane of the timers only. */
-    private final Set<Integer> places = new HashSet<>(0);
+    /** Lane of the timers only. */
+    private final CallbackLog log;
 
     BlockedCallbacks(String name, Host.Lane timers) {
-        this.name = name;
+        log = new CallbackLog(name, LOG);
         this.timers = timers;
     }
 
@@ -37,27 +32,17 @@ public final class BlockedCallbacks {
      * @param runner returns the thread of the callback, or null if it has ended
      */
     public void suspect(Supplier<@Nullable Thread> runner) {
-        timers.after(LONG_NANOS, () -> {
+        timers.after(CallbackLog.BLOCKED_NANOS, () -> {
             Thread thread = runner.get();
-            if (thread != null && LOG.isWarnEnabled()) {
-                log(thread);
+            if (thread != null) {
+                log.blocked(thread);
             }
         });
     }
 
-    private void log(Thread thread) {
-        StackTraceElement[] stack = thread.getStackTrace();
-        if (places.size() == PLACES_MAX) {
-            places.clear();
-        }
-        if (places.add(Surroundings.placeOf(stack))) {
-            Throwable where = new Throwable("the stack of the callback, on thread " + thread.getName());
-            where.setStackTrace(stack);
-            LOG.warn(
-                    "{}: a callback has blocked for a second, and delays others; move its work to an executor of your own",
-                    name,
-                    where);
-        }
+    /** Logs that no lane is left. Lane of the timers. */
+    void limitReached(long nowNanos) {
+        log.limitReached(nowNanos);
     }
 
     /** Returns a watch for callbacks that run one at a time. */

@@ -11,8 +11,10 @@ import io.consenso.spi.Surroundings;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -65,7 +67,7 @@ public final class Callbacks {
 
     /** Fails the future. Any thread. */
     public void fail(CompletableFuture<?> future, Throwable cause) {
-        complete(() -> future.completeExceptionally(cause));
+        complete(future, () -> future.completeExceptionally(cause));
     }
 
     /**
@@ -87,7 +89,12 @@ public final class Callbacks {
      * thread, which has just called a closed replica.
      */
     public void complete(Runnable completion) {
-        if (!completions.tryAdd(completion)) {
+        complete(null, completion);
+    }
+
+    /** Does the same. If the future is given and has no callbacks, it completes also while all lanes block. */
+    public void complete(@Nullable CompletableFuture<?> future, Runnable completion) {
+        if (!completions.tryAdd(future, completion)) {
             completion.run();
         }
     }
@@ -103,6 +110,11 @@ public final class Callbacks {
      */
     public void requireRoom() {
         completions.requireRoom();
+    }
+
+    /** Returns why {@link #requireRoom} refuses all requests of the application. Takes no lock. */
+    public Optional<String> problem() {
+        return completions.problem();
     }
 
     /** Returns what logs callbacks that block, also those that run elsewhere. */

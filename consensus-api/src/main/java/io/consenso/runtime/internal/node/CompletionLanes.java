@@ -4,12 +4,18 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.ConsensusException;
 import io.consenso.ForeignText;
+import io.consenso.RequestFuture;
+import io.consenso.internal.calls.CallbackLog;
+import io.consenso.internal.calls.LibraryCalls;
+import io.consenso.internal.calls.SpareLanes;
 import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -20,10 +26,11 @@ import org.slf4j.Logger;
  * <p>A callback may wait for a request that it has submitted, whose action is then behind all others. Only half of the
  * lanes can wait like that, because {@link #requireRoom} refuses the requests of further callbacks. So the other half
  * always reaches that action.
+ *
+ * <p>While all lanes block, spare ones complete the futures that have no callbacks.
  */
 final class CompletionLanes {
-    static final int LANES_MAX = 256;
-
+    private static final int LANES_MAX = CallbackLog.BLOCKED_MAX;
     private static final Logger LOG = ForeignText.logger(Callbacks.class);
     private static final long CHECK_NANOS = Duration.ofMillis(10).toNanos();
     private static final long LATE_NANOS = Duration.ofMillis(100).toNanos();
@@ -37,6 +44,7 @@ final class CompletionLanes {
     private final Host host;
     private final Host.Lane timers;
     private final BlockedCallbacks blocked;
+    private final SpareLanes spare;
 
     // Guarded by this.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -46,13 +54,14 @@ final class CompletionLanes {
     private @Nullable Worker active;
 
     private int takenSinceCheck;
+    private boolean hasUnexamined;
     private boolean isWatched;
     private boolean closed;
 
     /** The size of {@code workers}. */
     private volatile int busy;
 
-    private record Waiting(Runnable action, long sinceNanos) {}
+    private record Waiting(@Nullable CompletableFuture<?> future, Runnable action, long sinceNanos) {}
 
     /** @param timers is closed by {@link #closeTimers} */
     CompletionLanes(String name, Host host, Host.Lane timers, BlockedCallbacks blocked) {
@@ -60,14 +69,16 @@ final class CompletionLanes {
         this.host = host;
         this.timers = timers;
         this.blocked = blocked;
+        spare = new SpareLanes(name, host);
     }
 
-    /** Adds an action. Returns false after {@link #close}. */
-    synchronized boolean tryAdd(Runnable action) {
+    /** Adds an action that completes this future, or an unknown one. Returns false after {@link #close}. */
+    synchronized boolean tryAdd(@Nullable CompletableFuture<?> future, Runnable action) {
         if (closed) {
             return false;
         }
-        waiting.add(new Waiting(action, host.nanoTime()));
+        waiting.add(new Waiting(future, action, host.nanoTime()));
+        hasUnexamined = true;
         if (active == null && busy < LANES_MAX) {
             Worker worker = addWorker();
             worker.lane.execute(worker);
@@ -79,10 +90,14 @@ final class CompletionLanes {
     /** Throws if the future of a new request of the calling thread might find no lane. Takes no lock. */
     void requireRoom() {
         int now = busy;
-        if (now >= LANES_MAX / 2 && (now == LANES_MAX || RUNNING.get() == this)) {
-            throw new ConsensusException.Overloaded(
-                    now + " callbacks of " + name + " block; move their work to an executor of your own");
+        if (now >= LANES_MAX / 2 && (now == LANES_MAX || RUNNING.get() == this) && !LibraryCalls.isInside()) {
+            throw new ConsensusException.Overloaded(CallbackLog.refusal(name, now));
         }
+    }
+
+    /** Returns why all new requests of the application are refused. Takes no lock. */
+    Optional<String> problem() {
+        return busy == LANES_MAX ? Optional.of(CallbackLog.refusal(name, LANES_MAX)) : Optional.empty();
     }
 
     private Worker addWorker() {
@@ -124,7 +139,9 @@ final class CompletionLanes {
     private synchronized void check() {
         isWatched = false;
         workers.forEach(worker -> worker.watch.suspectRunning());
-        if (takenSinceCheck == 0 || (isLate() && takenSinceCheck < busy * QUICK_ACTIONS)) {
+        if (busy == LANES_MAX) {
+            passBlocked();
+        } else if (takenSinceCheck == 0 || (isLate() && takenSinceCheck < busy * QUICK_ACTIONS)) {
             int wanted = workers.stream().allMatch(worker -> worker.hasBegun) ? Math.max(1, busy) : 1;
             for (int i = Math.min(wanted, Math.min(waiting.size(), LANES_MAX - busy)); i > 0; i--) {
                 Worker worker = addWorker();
@@ -135,6 +152,29 @@ final class CompletionLanes {
             timers.close();
         } else {
             watch();
+        }
+    }
+
+    private void passBlocked() {
+        blocked.limitReached(host.nanoTime());
+        for (int left = hasUnexamined ? waiting.size() : 0; left > 0; left--) {
+            Waiting next = waiting.remove();
+            CompletableFuture<?> future = next.future();
+            if (future == null || RequestFuture.mayBlock(future)) {
+                waiting.add(next);
+            } else {
+                spare.execute(() -> complete(next.action()));
+            }
+        }
+        hasUnexamined = false;
+    }
+
+    private void complete(Runnable action) {
+        try {
+            Surroundings.isolate(action::run);
+        } catch (Throwable t) {
+            // A future keeps what its callbacks throw, so memory or stack has run out.
+            LOG.warn("{}: a future could not be completed", name, t);
         }
     }
 
@@ -179,20 +219,11 @@ final class CompletionLanes {
                 RUNNING.set(CompletionLanes.this);
                 for (Runnable action = next(this); action != null; action = next(this)) {
                     complete(action);
+                    watch.leave();
                 }
             } finally {
                 RUNNING.remove();
             }
-        }
-
-        private void complete(Runnable action) {
-            try {
-                Surroundings.isolate(action::run);
-            } catch (Throwable t) {
-                // A future keeps what its callbacks throw, so memory or stack has run out.
-                LOG.warn("{}: a future could not be completed", name, t);
-            }
-            watch.leave();
         }
     }
 }

@@ -10,6 +10,7 @@ import io.consenso.GroupPosition;
 import io.consenso.MappedFuture;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.RequestFuture;
 import io.consenso.StateView;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.feed.FeedPage;
@@ -59,7 +60,7 @@ final class ReplicaReads {
      */
     CompletableFuture<Bytes> query(
             Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
-        CompletableFuture<Bytes> future = new CompletableFuture<>();
+        CompletableFuture<Bytes> future = new RequestFuture<>();
         try {
             kind.requireServes(context.self(), leader);
             if (mode.history().isPresent()) {

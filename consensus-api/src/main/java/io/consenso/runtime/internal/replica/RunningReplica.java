@@ -15,6 +15,7 @@ import io.consenso.Membership;
 import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
+import io.consenso.RequestFuture;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
 import io.consenso.Standing;
@@ -79,7 +80,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public CompletableFuture<Bytes> propose(Bytes command) {
-        CompletableFuture<Bytes> future = new CompletableFuture<>();
+        CompletableFuture<Bytes> future = new RequestFuture<>();
         try {
             setup.kind().requireServes(context.self(), leader);
             if (command.length() > context.options().commandBytesMax()) {
@@ -298,11 +299,20 @@ public final class RunningReplica implements ServedReplica {
 
     @Override
     public Health health() {
-        return health.health();
+        return withCallbacks(health.health());
     }
 
     public Health healthWithoutAdvice() {
-        return health.withoutAdvice();
+        return withCallbacks(health.withoutAdvice());
+    }
+
+    private Health withCallbacks(Health found) {
+        return context.callbacks()
+                .problem()
+                .filter(blocked -> found.isLive())
+                .map(blocked -> found.problem().map(other -> other + "; ").orElse("") + blocked)
+                .map(problem -> new Health(true, Optional.of(problem)))
+                .orElse(found);
     }
 
     public Optional<String> damage() {

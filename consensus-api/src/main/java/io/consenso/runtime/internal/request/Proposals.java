@@ -385,7 +385,7 @@ public final class Proposals {
             CompletableFuture<Bytes> future = late.commands.get(i).future;
             Reply reply = late.replies.get(i);
             if (!future.isDone()) {
-                callbacks.complete(() -> reply.complete(future));
+                callbacks.complete(future, () -> reply.complete(future));
             }
         }
     }

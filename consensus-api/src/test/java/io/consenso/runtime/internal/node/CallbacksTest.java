@@ -5,6 +5,8 @@ package io.consenso.runtime.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.consenso.MappedFuture;
+import io.consenso.RequestFuture;
 import io.consenso.Role;
 import io.consenso.runtime.ReplicaListener;
 import io.consenso.spi.Host;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Uses real threads without sleeping: blocked callbacks wait for a latch. */
@@ -52,6 +55,17 @@ final class CallbacksTest {
         callbacks.fail(other, new IllegalStateException("in time"));
         assertThatThrownBy(() -> other.get(10, TimeUnit.SECONDS)).hasMessageContaining("in time");
         assertThat(blocked.getCount()).isZero();
+        release.countDown();
+        callbacks.close();
+    }
+
+    @Test
+    void aThreadThatWaitsForAFuturePassesLanesThatAllBlock() {
+        IntStream.range(0, 300).forEach(i -> callbacks.complete(() -> await(release)));
+        CompletableFuture<String> request = new RequestFuture<>();
+        CompletableFuture<Integer> typed = MappedFuture.of(request, String::length);
+        callbacks.fail(request, new IllegalStateException("in time"));
+        assertThatThrownBy(() -> typed.get(20, TimeUnit.SECONDS)).hasMessageContaining("in time");
         release.countDown();
         callbacks.close();
     }

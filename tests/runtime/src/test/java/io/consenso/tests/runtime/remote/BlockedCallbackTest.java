@@ -10,7 +10,11 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
+import io.consenso.GroupCalls;
+import io.consenso.Health;
+import io.consenso.MappedFuture;
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.client.Client;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaListener;
@@ -177,6 +181,51 @@ class BlockedCallbackTest extends RemoteTest {
         run(3_000);
         assertThat(returned).isEqualTo(TOO_MANY);
         propose(follower, "works again");
+    }
+
+    @Test
+    @Tag("long")
+    void futuresOfAReplicaWithoutCallbacksPassLanesThatAllBlock() {
+        PeerId follower = cutOffFollower();
+        Replica replica = replica(follower);
+        passAllLanes(follower, replica, replica::health);
+    }
+
+    @Test
+    @Tag("long")
+    void futuresOfAClientWithoutCallbacksPassLanesThatAllBlock() {
+        start(1);
+        Client client = client();
+        simulation.network().isolate(REMOTE);
+        passAllLanes(REMOTE, client, client::health);
+    }
+
+    private void passAllLanes(PeerId peer, GroupCalls group, Supplier<Health> health) {
+        List<CompletableFuture<?>> plain = new ArrayList<>();
+        Supplier<CompletableFuture<?>> typed = () -> MappedFuture.of(group.propose(COMMAND), Bytes::length);
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        try (Warnings warnings = new Warnings()) {
+            submit(peer, TOO_MANY, typed, () -> block(peer, release, FOR_EVER));
+            node(peer).run(() -> {
+                plain.add(typed.get());
+                plain.add(group.propose(COMMAND));
+                plain.add(group.query(COMMAND, ReadMode.LINEARIZABLE));
+            });
+            run(DEADLINE_MILLIS);
+            assertThat(plain).allMatch(CompletableFuture::isCompletedExceptionally);
+            run(500);
+            assertThat(warnings.take())
+                    .filteredOn(line -> line.contains("256 callbacks"))
+                    .hasSize(1);
+        }
+        assertThat(blockedMax).isEqualTo(256);
+        assertThat(health.get().isLive()).isTrue();
+        assertThat(health.get().problem().orElseThrow()).contains("256 callbacks", "executor of your own");
+
+        release.complete(true);
+        run(100);
+        assertThat(returned).isEqualTo(TOO_MANY);
+        assertThat(health.get().problem().orElse("")).doesNotContain("callbacks");
     }
 
     @Test

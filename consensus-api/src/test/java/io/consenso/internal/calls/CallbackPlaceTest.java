@@ -1,9 +1,10 @@
 // Copyright 2026 The Consenso Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.consenso.spi;
+package io.consenso.internal.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.consenso.spi.Surroundings;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class CallbackPlaceTest {
     }
 
     private static int placeOf(String... classes) {
-        return Surroundings.placeOf(Stream.of(classes)
+        return CallbackLog.placeOf(Stream.of(classes)
                 .map(name -> new StackTraceElement(name, "run", null, 1))
                 .toArray(StackTraceElement[]::new));
     }

@@ -1,0 +1,56 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The future of a request, which notes whether the application has added a callback. A future without one can complete
+ * while all threads for callbacks block. A thread that waits in {@code get} or {@code join} is no callback.
+ *
+ * <p>The note is only a hint: it misses a callback that is being added, and those of combinations such as {@code allOf}.
+ */
+@Internal
+public class RequestFuture<T> extends CompletableFuture<T> {
+    private boolean hasCallbacks;
+    private boolean isOfLibrary;
+
+    public RequestFuture() {}
+
+    /** Returns whether completing the future probably runs code of the application. */
+    public static boolean mayBlock(CompletableFuture<?> future) {
+        return future instanceof RequestFuture<?> request
+                ? request.hasCallbacks && !request.isOfLibrary
+                : future.getNumberOfDependents() > 0;
+    }
+
+    /** Declares that no callback of this future blocks. */
+    public static void markAsOfLibrary(CompletableFuture<?> future) {
+        if (future instanceof RequestFuture<?> request) {
+            request.isOfLibrary = true;
+        }
+    }
+
+    /** Adds a callback of the library, which never blocks. Call it before the application gets the future. */
+    public static <T> void whenDone(
+            CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> action) {
+        boolean hadNone = future instanceof RequestFuture<?> request && !request.hasCallbacks;
+        var unused = future.whenComplete(action);
+        if (hadNone) {
+            ((RequestFuture<?>) future).hasCallbacks = false;
+        }
+    }
+
+    /** Each method that adds a callback calls this one. */
+    @Override
+    public final <U> CompletableFuture<U> newIncompleteFuture() {
+        noteCallback();
+        return new CompletableFuture<>();
+    }
+
+    void noteCallback() {
+        hasCallbacks = true;
+    }
+}
