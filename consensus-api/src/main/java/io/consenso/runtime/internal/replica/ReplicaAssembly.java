@@ -49,7 +49,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -78,6 +80,8 @@ final class ReplicaAssembly {
     private final LoopLane lane;
     private final Host.Lane submitting;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final Queue<CompletableFuture<SnapshotMeta>> checkpoints = new ConcurrentLinkedQueue<>();
+    private volatile boolean hasEndedSnapshots;
     private volatile Optional<ClientServer> clients = Optional.empty();
     private volatile Optional<MemberCalls> calls = Optional.empty();
 
@@ -219,8 +223,22 @@ final class ReplicaAssembly {
     CompletableFuture<SnapshotMeta> checkpoint() {
         CompletableFuture<SnapshotMeta> future = new CompletableFuture<>();
         context.callbacks().failAfter(CHECKPOINT_TIMEOUT, future);
+        checkpoints.removeIf(CompletableFuture::isDone);
+        checkpoints.add(future);
         apply.checkpoint(future);
+        if (hasEndedSnapshots) {
+            failCheckpoints();
+        }
         return future;
+    }
+
+    /** The apply lane cannot fail them while its callback closes the replica, and no timer is left after that. */
+    private void failCheckpoints() {
+        for (var future = checkpoints.poll(); future != null; future = checkpoints.poll()) {
+            if (!future.isDone()) {
+                context.callbacks().fail(future, ReplicaContext.closedFault());
+            }
+        }
     }
 
     boolean isClosed() {
@@ -305,6 +323,8 @@ final class ReplicaAssembly {
         apply.close();
         requests.proposals().answerRest();
         snapshots.close();
+        hasEndedSnapshots = true;
+        failCheckpoints();
         calls.ifPresent(MemberCalls::close);
         clients.ifPresent(ClientServer::close);
         context.node().log().awaitWritten();

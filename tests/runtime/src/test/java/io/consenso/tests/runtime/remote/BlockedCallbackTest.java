@@ -229,6 +229,22 @@ class BlockedCallbackTest extends RemoteTest {
     }
 
     @Test
+    void aCallbackMayCloseItsReplicaAndWaitForAQueryAndACheckpoint() {
+        PeerId only = start(1);
+        Replica replica = replica(only);
+        submit(only, 1, () -> replica.propose(COMMAND), () -> {
+            futures.add(replica.query(COMMAND));
+            futures.add(replica.checkpoint());
+            replica.close();
+            block(only, futures.get(1), FOR_EVER);
+            block(only, futures.get(2), FOR_EVER);
+            block(only, replica.checkpoint(), FOR_EVER);
+        });
+        run(DEADLINE_MILLIS);
+        assertThat(returned).isEqualTo(3);
+    }
+
+    @Test
     void theRepliesBehindACallbackArriveAlthoughTheReplicaCloses() {
         PeerId only = start(1);
         propose(only, "opens the session");
