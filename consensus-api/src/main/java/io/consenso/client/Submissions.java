@@ -22,7 +22,6 @@ final class Submissions {
     private final int requestBytesMax;
     private final Host host;
     private final Host.Lane lane;
-    private final Callbacks callbacks;
     private final VirtualCallers virtualCallers;
     private final Runnable begin;
 
@@ -49,10 +48,9 @@ final class Submissions {
         this.requestBytesMax = requestBytesMax;
         this.host = host;
         this.lane = lane;
-        this.callbacks = callbacks;
         this.begin = begin;
         virtualCallers =
-                new VirtualCallers(lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
+                new VirtualCallers(host, lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
     }
 
     static ConsensusException closed() {
@@ -66,12 +64,10 @@ final class Submissions {
                 throw new ConsensusException.TooLarge(
                         "a request of " + request.bytes + " bytes is longer than a frame");
             }
-            callbacks.requireRoom();
-            if (host.isCallerVirtual()) {
-                virtualCallers.add(request.bytes, request.future, () -> admit(request));
-            } else {
-                virtualCallers.submitWaiting();
+            if (virtualCallers.tryEnter()) {
                 admit(request);
+            } else {
+                virtualCallers.add(request.bytes, request.future, () -> admit(request));
             }
             return true;
         } catch (ConsensusException refusal) {

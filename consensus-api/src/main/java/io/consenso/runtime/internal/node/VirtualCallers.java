@@ -26,6 +26,7 @@ public final class VirtualCallers {
     /** A batch may wait for its own request by mistake. The deadline is checked only after the submission. */
     private static final long BATCH_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
+    private final Host host;
     private final Host.Lane lane;
     private final Callbacks callbacks;
     private final int countMax;
@@ -46,12 +47,26 @@ public final class VirtualCallers {
 
     /** @param together runs an action that submits several requests */
     public VirtualCallers(
-            Host.Lane lane, Callbacks callbacks, int countMax, long bytesMax, Consumer<Runnable> together) {
+            Host host, Host.Lane lane, Callbacks callbacks, int countMax, long bytesMax, Consumer<Runnable> together) {
+        this.host = host;
         this.lane = lane;
         this.callbacks = callbacks;
         this.countMax = countMax;
         this.bytesMax = bytesMax;
         this.together = together;
+    }
+
+    /**
+     * Begins a request of the application. Returns true if the caller submits it itself, and false if it must {@link #add} it.
+     * Two steps spare platform threads a lambda. Throws if too many callbacks block.
+     */
+    public boolean tryEnter() {
+        callbacks.requireRoom();
+        if (host.isCallerVirtual()) {
+            return false;
+        }
+        submitWaiting();
+        return true;
     }
 
     /**
@@ -100,8 +115,12 @@ public final class VirtualCallers {
         count.decrementAndGet();
     }
 
-    /** Runs the action, and wakes the lane once for all requests that it adds. */
+    /** Runs the action on any thread, and submits its requests together. */
     public void batch(Runnable action) {
+        if (!host.isCallerVirtual()) {
+            together.accept(action);
+            return;
+        }
         VirtualCallers outer = BATCH.get();
         BATCH.set(this);
         try {

@@ -118,6 +118,7 @@ final class ReplicaAssembly {
         requests = new LocalRequests(context, new Gathering(context, lane));
         submitting = context.host().lightLane(context.name() + "-callers");
         virtualCallers = new VirtualCallers(
+                context.host(),
                 submitting,
                 context.callbacks(),
                 // Commands and queries each have this limit.

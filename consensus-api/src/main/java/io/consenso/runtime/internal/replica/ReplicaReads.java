@@ -71,16 +71,10 @@ final class ReplicaReads {
             long now = context.host().nanoTime();
             Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
             read.readWith(function);
-            if (remoteCheck != null) {
+            if (remoteCheck != null || virtualCallers.tryEnter()) {
                 submit(read, mode, now);
-                return future;
-            }
-            context.callbacks().requireRoom();
-            if (context.host().isCallerVirtual()) {
-                virtualCallers.add(query.length(), future, () -> submit(read, mode, now));
             } else {
-                virtualCallers.submitWaiting();
-                submit(read, mode, now);
+                virtualCallers.add(query.length(), future, () -> submit(read, mode, now));
             }
         } catch (ConsensusException refused) {
             future.completeExceptionally(refused);

@@ -101,12 +101,10 @@ public final class RunningReplica implements ServedReplica {
     }
 
     private void submit(Bytes command, CompletableFuture<Bytes> future, long deadlineNanos) {
-        context.callbacks().requireRoom();
-        if (context.host().isCallerVirtual()) {
-            parts.virtualCallers.add(command.length(), future, () -> requests.propose(command, future, deadlineNanos));
-        } else {
-            parts.virtualCallers.submitWaiting();
+        if (parts.virtualCallers.tryEnter()) {
             requests.propose(command, future, deadlineNanos);
+        } else {
+            parts.virtualCallers.add(command.length(), future, () -> requests.propose(command, future, deadlineNanos));
         }
     }
 
@@ -178,11 +176,7 @@ public final class RunningReplica implements ServedReplica {
     }
 
     public void batch(Runnable action) {
-        if (context.host().isCallerVirtual()) {
-            parts.virtualCallers.batch(action);
-        } else {
-            requests.batch(action::run);
-        }
+        parts.virtualCallers.batch(action);
     }
 
     @Override
