@@ -4,7 +4,6 @@ package io.consenso;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a request, which notes whether the application has added a callback. A future without one can complete
@@ -34,8 +33,7 @@ public class RequestFuture<T> extends CompletableFuture<T> {
     }
 
     /** Adds a callback of the library, which never blocks. Call it before the application gets the future. */
-    public static <T> void whenDone(
-            CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> action) {
+    public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
         boolean hadNone = future instanceof RequestFuture<?> request && !request.hasCallbacks;
         var unused = future.whenComplete(action);
         if (hadNone) {

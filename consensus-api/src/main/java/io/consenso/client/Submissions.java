@@ -49,8 +49,8 @@ final class Submissions {
         this.host = host;
         this.lane = lane;
         this.begin = begin;
-        virtualCallers =
-                new VirtualCallers(host, lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
+        virtualCallers = new VirtualCallers(
+                host, lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
     }
 
     static ConsensusException closed() {

@@ -274,6 +274,7 @@ public final class CallbackLanes {
             apart.remove(call.listener);
             if (lane instanceof Host.Lane own) {
                 ownLanes--;
+                isAtLimit = false;
                 own.execute(own::close);
             }
         } else {

@@ -112,8 +112,10 @@ final class PendingGrants implements MutexObserver {
         for (Long number : new ArrayList<>(acquires.keySet())) {
             CompletableFuture<MutexGrant> future = acquires.remove(number);
             if (future != null) {
-                callbacks.complete(future, () -> future.completeExceptionally(
-                        new MutexException.Unavailable("the mutex has stopped: " + why.getMessage())));
+                callbacks.complete(
+                        future,
+                        () -> future.completeExceptionally(
+                                new MutexException.Unavailable("the mutex has stopped: " + why.getMessage())));
             }
         }
         List.copyOf(releases.keySet()).forEach(this::released);

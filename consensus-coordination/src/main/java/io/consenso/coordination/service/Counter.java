@@ -24,7 +24,9 @@ public final class Counter {
 
     /** Returns the current value. */
     public CompletableFuture<Long> get() {
-        return client.query(CoordinationQuery.newBuilder().setCounter(name).build(), reply -> Refusals.accepted(reply).getCounter().getValue());
+        return client.query(
+                CoordinationQuery.newBuilder().setCounter(name).build(),
+                reply -> Refusals.accepted(reply).getCounter().getValue());
     }
 
     /** Adds the number and returns the new value. */
@@ -34,13 +36,14 @@ public final class Counter {
 
     /** Sets the value if it is the expected one. Returns whether it was. */
     public CompletableFuture<Boolean> compareAndSet(long expected, long value) {
-        return change(ChangeCounter.newBuilder()
-                        .setName(name)
-                        .setExpected(expected)
-                        .setOperand(value), CounterReply::getChanged);
+        return change(
+                ChangeCounter.newBuilder().setName(name).setExpected(expected).setOperand(value),
+                CounterReply::getChanged);
     }
 
     private <T> CompletableFuture<T> change(ChangeCounter.Builder change, Function<CounterReply, T> convert) {
-        return client.propose(CoordinationCommand.newBuilder().setChangeCounter(change), reply -> convert.apply(Refusals.accepted(reply).getCounter()));
+        return client.propose(
+                CoordinationCommand.newBuilder().setChangeCounter(change),
+                reply -> convert.apply(Refusals.accepted(reply).getCounter()));
     }
 }

@@ -89,10 +89,13 @@ public final class SharedMap {
             throw new IllegalArgumentException(
                     "the limit must be between 1 and " + KEYS_MAX + ", not " + limit + "; keysAfter returns more keys");
         }
-        return queryKeys(CoordinationQuery.newBuilder().setKeys(keys.setLimit(limit)), reply -> List.copyOf(reply.getKeys().getKeysList()));
+        return queryKeys(
+                CoordinationQuery.newBuilder().setKeys(keys.setLimit(limit)),
+                reply -> List.copyOf(reply.getKeys().getKeysList()));
     }
 
-    private <T> CompletableFuture<T> queryKeys(CoordinationQuery.Builder query, Function<CoordinationReply, T> convert) {
+    private <T> CompletableFuture<T> queryKeys(
+            CoordinationQuery.Builder query, Function<CoordinationReply, T> convert) {
         return client.query(query.build(), reply -> {
             if (!reply.hasKeys() && !reply.hasKeyCount()) {
                 throw new ConsensusException.NotSupported("cannot list or count the keys of " + ForeignText.quoted(name)
@@ -117,7 +120,9 @@ public final class SharedMap {
      * version was different.
      */
     public CompletableFuture<Optional<Long>> compareAndSet(String key, long version, Bytes value) {
-        return change(entryOf(key).setValue(CountersAndMaps.toByteString(value)).setExpectedVersion(version), reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
+        return change(
+                entryOf(key).setValue(CountersAndMaps.toByteString(value)).setExpectedVersion(version),
+                reply -> reply.getChanged() ? Optional.of(reply.getVersion()) : Optional.empty());
     }
 
     /** Removes the entry if it has this version. Returns whether it had. */
@@ -150,7 +155,9 @@ public final class SharedMap {
     }
 
     private <T> CompletableFuture<T> change(ChangeEntry.Builder change, Function<EntryReply, T> convert) {
-        return client.propose(CoordinationCommand.newBuilder().setChangeEntry(change), reply -> convert.apply(Refusals.accepted(reply).getEntry()));
+        return client.propose(
+                CoordinationCommand.newBuilder().setChangeEntry(change),
+                reply -> convert.apply(Refusals.accepted(reply).getEntry()));
     }
 
     private static Optional<VersionedValue> entry(EntryReply reply) {

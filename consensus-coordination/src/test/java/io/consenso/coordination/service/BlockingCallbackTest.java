@@ -183,6 +183,21 @@ class BlockingCallbackTest {
     }
 
     @Test
+    @Tag("long")
+    void requestsAreTakenAgainAlthoughTheLastCallbackStillBlocks() {
+        log.run(() -> IntStream.range(0, 255).forEach(i -> {
+            var unused = client.counter("counter").add(1).thenRun(() -> log.block(OneLog.LEASE));
+        }));
+        log.run(() -> blockAfter(client.counter("counter").add(1)));
+        assertThat(log.await(() -> client.counter("counter").add(1))).isEqualTo(257);
+        assertThat(client.health().isReady()).isFalse();
+
+        log.runLeases(2);
+
+        assertThat(log.await(() -> client.counter("counter").add(1))).isEqualTo(258);
+    }
+
+    @Test
     void theListenerOfALatchPassesTheBacklogOfFuturesWhoseCallbacksAreShort() {
         LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
         List<Boolean> leads = new ArrayList<>();

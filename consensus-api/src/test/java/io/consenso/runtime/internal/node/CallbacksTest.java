@@ -62,6 +62,10 @@ final class CallbacksTest {
     @Test
     void aThreadThatWaitsForAFuturePassesLanesThatAllBlock() {
         IntStream.range(0, 300).forEach(i -> callbacks.complete(() -> await(release)));
+        // This callback goes unnoticed, so it blocks a spare lane.
+        CompletableFuture<String> combined = new RequestFuture<>();
+        var unused = CompletableFuture.allOf(combined).whenComplete((value, thrown) -> await(release));
+        callbacks.fail(combined, new IllegalStateException("expected by the test"));
         CompletableFuture<String> request = new RequestFuture<>();
         CompletableFuture<Integer> typed = MappedFuture.of(request, String::length);
         callbacks.fail(request, new IllegalStateException("in time"));

@@ -218,7 +218,7 @@ class BlockedCallbackTest extends RemoteTest {
                     .filteredOn(line -> line.contains("256 callbacks"))
                     .hasSize(1);
         }
-        assertThat(blockedMax).isEqualTo(256);
+        assertThat(blockedMax).as("a client also has its usual lane").isBetween(256, 257);
         assertThat(health.get().isLive()).isTrue();
         assertThat(health.get().problem().orElseThrow()).contains("256 callbacks", "executor of your own");
 
