@@ -15,17 +15,20 @@ import org.jspecify.annotations.Nullable;
  * runs share one wake-up, and their commands share frames. Thread-safe.
  */
 final class Submissions {
+    /** Enough for the keep-alives and the polls of a coordination client. */
+    private static final int LIBRARY_RESERVE = 8;
+
     private final ClientOptions options;
     private final int requestBytesMax;
     private final Host host;
     private final Host.Lane lane;
-    private final Callbacks callbacks;
     private final VirtualCallers virtualCallers;
     private final Runnable begin;
 
     // Guarded by this.
     private List<Request<?>> waiting = new ArrayList<>();
     private int pending;
+    private int pendingOfLibrary;
     private long pendingBytes;
     private boolean isLaneWoken;
     private boolean isClosed;
@@ -45,10 +48,9 @@ final class Submissions {
         this.requestBytesMax = requestBytesMax;
         this.host = host;
         this.lane = lane;
-        this.callbacks = callbacks;
         this.begin = begin;
-        virtualCallers =
-                new VirtualCallers(lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
+        virtualCallers = new VirtualCallers(
+                host, lane, callbacks, options.pendingMax(), options.pendingBytesMax(), Runnable::run);
     }
 
     static ConsensusException closed() {
@@ -62,12 +64,10 @@ final class Submissions {
                 throw new ConsensusException.TooLarge(
                         "a request of " + request.bytes + " bytes is longer than a frame");
             }
-            callbacks.requireRoom();
-            if (host.isCallerVirtual()) {
-                virtualCallers.add(request.bytes, request.future, () -> admit(request));
-            } else {
-                virtualCallers.submitWaiting();
+            if (virtualCallers.tryEnter()) {
                 admit(request);
+            } else {
+                virtualCallers.add(request.bytes, request.future, () -> admit(request));
             }
             return true;
         } catch (ConsensusException refusal) {
@@ -85,6 +85,7 @@ final class Submissions {
             if (!request.isReleased) {
                 request.holdsPlace = true;
                 pending++;
+                pendingOfLibrary += request.isOfLibrary ? 1 : 0;
                 pendingBytes += request.bytes;
             }
             mustWake = !Thread.currentThread().equals(collector) && needsWakeUp();
@@ -100,10 +101,17 @@ final class Submissions {
                 || (pending > 0 && pendingBytes + request.bytes > options.pendingBytesMax());
         if (isClosed) {
             throw closed();
-        } else if (isFull && !request.isReleased) {
+        } else if (isFull && !request.isReleased && !hasReserve(request)) {
             throw new ConsensusException.Overloaded(
                     pending + " requests of " + pendingBytes + " bytes are unanswered in this client");
         }
+    }
+
+    /** Replies that wait behind a callback keep their places. They must not keep a lease from being renewed. */
+    private boolean hasReserve(Request<?> request) {
+        return request.isOfLibrary
+                && pendingOfLibrary < pending
+                && pendingOfLibrary < Math.min(LIBRARY_RESERVE, options.pendingMax());
     }
 
     /** Returns true once for the waiting requests. The caller must then wake the lane. */
@@ -162,6 +170,7 @@ final class Submissions {
         if (request.holdsPlace) {
             request.holdsPlace = false;
             pending--;
+            pendingOfLibrary -= request.isOfLibrary ? 1 : 0;
             pendingBytes -= request.bytes;
         }
     }
