@@ -255,9 +255,10 @@ public final class MemoryBudget {
         synchronized void add(Account account, long bytes) {
             long before = account.held;
             long after = before + bytes;
+            // First, so that the volatile fields publish it to hasRoom.
+            usedByModest += (after <= MODEST_BYTES ? after : 0) - (before <= MODEST_BYTES ? before : 0);
             account.held = after;
             used += bytes;
-            usedByModest += (after <= MODEST_BYTES ? after : 0) - (before <= MODEST_BYTES ? before : 0);
         }
 
         synchronized void refused() {
@@ -321,7 +322,7 @@ public final class MemoryBudget {
         private volatile long held;
         private long wanted;
         private @Nullable Runnable granted;
-        private boolean isClosed;
+        private volatile boolean isClosed;
 
         private Account(Share share) {
             this.share = share;
@@ -343,9 +344,8 @@ public final class MemoryBudget {
 
         /** Returns whether {@link #tryAcquire} would succeed now. */
         public boolean hasRoom(long bytes) {
-            synchronized (share) {
-                return !isClosed && share.admits(held, bytes);
-            }
+            // Without the lock, because virtual threads ask. Only a change in progress can be seen in part.
+            return !isClosed && share.admits(held, bytes);
         }
 
         /**

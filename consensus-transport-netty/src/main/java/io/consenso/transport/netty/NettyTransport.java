@@ -364,10 +364,7 @@ public final class NettyTransport implements Transport {
         if (connection == null) {
             return true;
         }
-        return HOST.isCallerVirtual()
-                ? Surroundings.callOnPlatformThread(
-                        HOST, () -> connection.hasRoom(frameBytes + virtualSenders.waitingBytes()))
-                : connection.hasRoom(frameBytes);
+        return connection.hasRoom(frameBytes + (HOST.isCallerVirtual() ? virtualSenders.waitingBytes() : 0));
     }
 
     /** Returns the sum of {@link NettyStats#framesDropped} and {@link NettyStats#badFrames}. */

@@ -4,11 +4,13 @@ package io.consenso.runtime.internal.node;
 
 import io.consenso.ForeignText;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.BudgetCut;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.spi.MemoryBudget.Use;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 
@@ -31,9 +33,6 @@ public final class OptionMemory {
 
     /** What the budget counts for a command or a query besides its bytes, at most. */
     private static final int REQUEST_COST_BYTES = 192;
-
-    /** One queue gets this much of a share. */
-    private static final double QUEUE_PART = 7.0 / 9;
 
     /** Applied entries get this much of the cache. */
     private static final double CACHE_PART = 1.0 / 2;
@@ -59,7 +58,7 @@ public final class OptionMemory {
             makeRoomForRequests(replica);
         }
         if (options.unsyncedBytesMax() != DEFAULTS.unsyncedBytesMax()) {
-            check(replica, "unsyncedBytesMax", Use.UNSYNCED, options.unsyncedBytesMax() / QUEUE_PART);
+            check(replica, "unsyncedBytesMax", Use.UNSYNCED, options.unsyncedBytesMax() / BudgetCut.QUEUE_PART);
         }
         if (options.cacheBytes() != DEFAULTS.cacheBytes()) {
             check(replica, "cacheBytes", Use.CACHE, options.cacheBytes() / CACHE_PART);
@@ -81,7 +80,7 @@ public final class OptionMemory {
         ReplicaOptions options = replica.options();
         double count = options.pendingCommandsMax();
         double bytes = Math.min((double) options.pendingBytesMax(), count * options.commandBytesMax());
-        double shareBytes = (bytes + count * REQUEST_COST_BYTES) / QUEUE_PART;
+        double shareBytes = (bytes + count * REQUEST_COST_BYTES) / BudgetCut.QUEUE_PART;
         boolean fitsWithOthers = true;
         if (budget.bytesMax() == MemoryBudget.defaultBytes()) {
             long added = (long) Math.min(shareBytes, (double) budget.bytesMax());
@@ -100,15 +99,9 @@ public final class OptionMemory {
     }
 
     private void check(ReplicaContext replica, String option, Use use, double shareBytes) {
-        if (shareBytes > budget.bytesMax(use) && reported.add(option)) {
-            double sharePerMib = MemoryBudget.of(1 << 20).bytesMax(use);
-            LOG.warn(
-                    "{}: the memory budget cuts {}, which needs NodeOptions.memoryBytesMax of {} MiB instead of {} MiB. "
-                            + "Raise that if the heap has room, or lower the option",
-                    replica.name(),
-                    option,
-                    (long) Math.ceil(shareBytes / sharePerMib),
-                    budget.bytesMax() >> 20);
+        Optional<String> cut = BudgetCut.of(budget, option, use, shareBytes);
+        if (cut.isPresent() && reported.add(option)) {
+            LOG.warn("{}: {}", replica.name(), cut.get());
         }
     }
 }

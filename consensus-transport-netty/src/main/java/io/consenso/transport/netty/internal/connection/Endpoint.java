@@ -4,6 +4,7 @@ package io.consenso.transport.netty.internal.connection;
 
 import io.consenso.PeerId;
 import io.consenso.runtime.NodeOptions;
+import io.consenso.spi.BudgetCut;
 import io.consenso.spi.MemoryBudget;
 import io.consenso.transport.netty.NettyOptions;
 import io.consenso.transport.netty.internal.flow.ConnectionLimit;
@@ -85,13 +86,10 @@ public record Endpoint(
                         options.self(), Map.of(options.self(), InetSocketAddress.createUnresolved("localhost", 1)))
                 .build()
                 .outboundBytesMax();
-        double times = options.outboundBytesMax() * 9.0 / 7 / budget.bytesMax(MemoryBudget.Use.MEMBER_OUTPUT);
-        if (options.outboundBytesMax() != defaultBytes && times > 1) {
-            log.warn(
-                    "outboundBytesMax",
-                    "the memory budget cuts outboundBytesMax, which needs NodeOptions.memoryBytesMax of "
-                            + (long) Math.ceil(times * budget.bytesMax() / (1 << 20)) + " MiB instead of "
-                            + (budget.bytesMax() >> 20) + " MiB. Raise that if the heap has room, or lower the option");
+        if (options.outboundBytesMax() != defaultBytes) {
+            double shareBytes = options.outboundBytesMax() / BudgetCut.QUEUE_PART;
+            BudgetCut.of(budget, "outboundBytesMax", MemoryBudget.Use.MEMBER_OUTPUT, shareBytes)
+                    .ifPresent(cut -> log.warn("outboundBytesMax", cut));
         }
     }
 
