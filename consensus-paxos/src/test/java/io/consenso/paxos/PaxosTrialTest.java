@@ -4,7 +4,6 @@ package io.consenso.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.testkit.TrialContract;
 import io.consenso.testkit.engine.TestedEngine;
 import io.consenso.testkit.faults.FaultKind;
@@ -15,6 +14,7 @@ import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.TrialReport;
 import io.consenso.testkit.trial.Workload;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Multi-Paxos with all faults and checks its invariants. */

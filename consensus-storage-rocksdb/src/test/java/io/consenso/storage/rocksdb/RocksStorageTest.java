@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.consenso.testkit.trial.Seeds;
 import com.sun.nio.file.ExtendedOpenOption;
 import io.consenso.LogPosition;
 import io.consenso.PeerId;
@@ -16,6 +15,7 @@ import io.consenso.spi.Entry;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage.GroupBatch;
 import io.consenso.storage.rocksdb.internal.file.Blocks;
+import io.consenso.testkit.trial.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,11 +5,11 @@ package io.consenso.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.Addresses;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.spi.Frame;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.transport.netty.internal.wire.WireFormat;
 import java.io.IOException;
 import java.net.InetAddress;

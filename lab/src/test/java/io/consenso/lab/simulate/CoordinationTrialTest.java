@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.simulate;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.examples.Protocol;
 import io.consenso.testkit.trial.Seeds;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Runs a few trials of {@code lab/simulate --recipes}. */

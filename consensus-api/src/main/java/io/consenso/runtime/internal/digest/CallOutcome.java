@@ -21,7 +21,9 @@ record CallOutcome(Bytes subject, @Nullable Reply reply, int replyBytes, short r
     static final int NO_REPLY = -2;
 
     static CallOutcome of(Bytes subject, @Nullable Reply reply, short replyHash, List<Effect> effects) {
-        int bytes = reply == null ? NO_REPLY : reply.isRejection() ? REJECTED : reply.bytes().length();
+        int bytes = reply == null
+                ? NO_REPLY
+                : reply.isRejection() ? REJECTED : reply.bytes().length();
         return new CallOutcome(subject, reply, bytes, replyHash, effects);
     }
 }

@@ -4,13 +4,13 @@ package io.consenso.runtime.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.runtime.proto.OpenSession;
 import io.consenso.spi.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the session table (Ongaro, dissertation, section 6.3). */

@@ -7,12 +7,12 @@ import static io.consenso.storage.rocksdb.state.ScriptedMachine.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.Bytes;
 import io.consenso.Codec;
 import io.consenso.ConsensusException;
 import io.consenso.MigratingState;
 import io.consenso.testkit.input.AnyInput;
+import io.consenso.testkit.trial.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,6 @@ package io.consenso.tests.runtime.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Standing.Phase;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which members the autopilot takes for lost, and that nothing keeps it from a repair that is possible. */

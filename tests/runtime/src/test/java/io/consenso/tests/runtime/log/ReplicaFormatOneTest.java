@@ -4,13 +4,13 @@ package io.consenso.tests.runtime.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.runtime.proto.PeerStorage;
 import io.consenso.runtime.proto.RuntimeState;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;

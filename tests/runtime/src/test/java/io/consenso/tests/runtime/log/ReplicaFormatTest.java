@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.Version;
@@ -17,6 +16,7 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.simulation.SimulatedNode;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -4,8 +4,6 @@ package io.consenso.tests.runtime.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
-import io.consenso.testkit.trial.Seeds;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.paxos.Paxos;
@@ -19,6 +17,7 @@ import io.consenso.testkit.simulation.FrameFilter.Verdict;
 import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trace.FrameLabels;
 import io.consenso.testkit.trace.TracedEngine;
+import io.consenso.testkit.trial.Seeds;
 import io.consenso.tests.runtime.fixture.ReplicaTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests leaders whose heartbeats are answered but that cannot commit. The election timeout is one second. */

@@ -4,7 +4,6 @@ package io.consenso.tests.runtime.pace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
 import io.consenso.Role;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes on which more groups are awake than run at full speed. */

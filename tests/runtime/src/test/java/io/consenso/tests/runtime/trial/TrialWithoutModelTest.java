@@ -5,13 +5,13 @@ package io.consenso.tests.runtime.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import io.consenso.raft.Raft;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.trial.Trial;
 import io.consenso.testkit.trial.Workload;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link Trial#withoutModel}. */
