@@ -184,7 +184,7 @@ class MemoryLimitTest {
 
     /** Begins to write a snapshot of 50 values that fill half of the heap. It does not end before its release. */
     private Snapshot snapshotOfAFullStore() throws IOException {
-        store = new KvStore(100 * VALUE.length());
+        store = new KvStore(100L * VALUE.length());
         setAll();
         Snapshot snapshot = store.snapshot();
         snapshot.writeTo(OutputStream.nullOutputStream());
