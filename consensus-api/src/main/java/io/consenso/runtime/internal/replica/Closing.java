@@ -46,6 +46,7 @@ final class Closing {
         }
         // A callback of one replica may wait for a checkpoint of a later one.
         ending.stream().skip(1).forEach(member -> member.parts().apply.stopSoon());
+        abandoned.forEach(late -> late.member().parts().apply.stopSoon());
         ending.forEach(member -> member.parts().endLanes(wait));
         ending.forEach(member -> member.parts().finishClose(wait, member.release()));
         abandoned.forEach(late -> end(late.member(), wait.await(late.snapshot(), Long.MAX_VALUE), wait));

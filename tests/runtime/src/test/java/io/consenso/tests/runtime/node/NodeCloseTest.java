@@ -108,6 +108,21 @@ class NodeCloseTest extends EngineTest {
     }
 
     @Test
+    void aCallbackMayWaitForACheckpointOfAGroupWhoseLastSnapshotIsAbandoned() throws IOException {
+        List<Replica> replicas = start(true, () -> {});
+        hooks.writing = () -> process.takes(SECOND.multipliedBy(3));
+        process.run(() -> {
+            var unused = replicas.get(1).propose(Bytes.EMPTY).thenRun(() -> {
+                process.takes(SECOND.multipliedBy(2));
+                process.host()
+                        .await(replicas.get(0).checkpoint(), Duration.ofHours(1).toNanos());
+            });
+        });
+        simulation.run(SECOND);
+        assertThat(close()).isLessThan(SECOND.multipliedBy(4));
+    }
+
+    @Test
     void slowListenersAllEndBeforeCloseReturns() throws IOException {
         start(false, () -> process.takes(SECOND.multipliedBy(3)));
         assertThat(close()).isLessThan(SECOND.multipliedBy(4));
