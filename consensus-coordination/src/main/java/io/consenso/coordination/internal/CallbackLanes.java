@@ -185,7 +185,12 @@ public final class CallbackLanes {
 
     private void add(Object listener, Runnable task, boolean isUrgent) {
         if (!uses.begin()) {
-            task.run();
+            if (listener instanceof CompletableFuture<?> future && RequestFuture.mayBlock(future)) {
+                // The calling thread may be the apply lane of a replica.
+                spareForFutures.execute(() -> surroundings.run(task::run));
+            } else {
+                task.run();
+            }
             return;
         }
         Call call = new Call(listener, task, host.nanoTime());
@@ -362,7 +367,10 @@ public final class CallbackLanes {
         }
     }
 
-    /** Ends the lanes as soon as they are idle, and returns at once. After that, calls run on the calling thread. */
+    /**
+     * Ends the lanes as soon as they are idle, and returns at once. After that, futures with callbacks complete on spare
+     * lanes, and other calls run on the calling thread.
+     */
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
             control.execute(this::endUse);

@@ -149,7 +149,7 @@ final class RemoteState {
         return call(() -> client.query(query));
     }
 
-    /** After the stop, the callbacks of counters and maps run on the thread that completes the reply. */
+    /** After the stop, the callbacks of counters and maps may run on the thread that completes the reply. */
     private synchronized CompletableFuture<Bytes> call(Supplier<CompletableFuture<Bytes>> request) {
         return isStopped ? request.get() : LibraryCalls.make(request);
     }

@@ -15,6 +15,7 @@ import io.consenso.coordination.election.ReplicatedElection;
 import io.consenso.coordination.mutex.MutexException;
 import io.consenso.coordination.mutex.MutexGrant;
 import io.consenso.coordination.mutex.ReplicatedMutex;
+import io.consenso.coordination.service.Coordination;
 import io.consenso.coordination.service.CoordinationException;
 import io.consenso.coordination.service.Grant;
 import io.consenso.coordination.service.MapChange;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -55,6 +57,23 @@ class CoordinationTest {
             assertThat(third).isNotDone();
             group.await(group.cluster.node(B).call(() -> second.join().release()));
             assertThat(group.await(third).token()).isGreaterThan(second.join().token());
+        }
+    }
+
+    @Test
+    void aCallbackOfAClosedClientMayWaitForACounter() {
+        try (ClientGroup group = new ClientGroup(Protocol.RAFT)) {
+            group.await(group.at(A, Coordination::closeAsync));
+            group.simulation.run(SOON);
+            CompletableFuture<Long> second = group.at(
+                    A,
+                    client -> client.counter("c").add(1).thenApply(first -> {
+                        CompletableFuture<Long> inner = client.counter("c").add(1);
+                        group.cluster.node(A).host().await(inner, REQUEST_TIMEOUT.toNanos());
+                        return inner.getNow(first);
+                    }));
+            group.simulation.run(SOON);
+            assertThat(second).isCompletedWithValue(2L);
         }
     }
 
