@@ -79,10 +79,9 @@ final class GroupBeans implements BeanDefinitionRegistryPostProcessor {
         return definition(bean).map(RootBeanDefinition::isDefaultCandidate).orElse(true);
     }
 
-    /** Returns the property that has changed the name of this group of the starter. */
+    /** Returns the property that names this group, if it is one of the starter. */
     Optional<String> renamingProperty(String group) {
-        return Optional.ofNullable(NAME_PROPERTIES.get(machineBean(group)))
-                .filter(property -> !PropertyNames.defaultOf(property).equals(group));
+        return Optional.ofNullable(NAME_PROPERTIES.get(machineBean(group)));
     }
 
     @Override

@@ -161,13 +161,14 @@ final class MemberGroups extends Groups {
                 .filter(group -> beans.isOfApplication(group) && !stored.contains(group))
                 .toList();
         Optional<String> moved = beans.names().stream()
-                .filter(group -> !stored.contains(group))
+                .filter(group -> !stored.contains(group)
+                        || settings.properties().retiredGroups().contains(group))
                 .flatMap(group -> beans.renamingProperty(group).stream())
                 .findFirst();
         if (!unused.isEmpty() && moved.isPresent()) {
             throw new StartFailure(
                     data + " has the data of the groups " + unused + ", which have no state machine, and " + moved.get()
-                            + " names a new group. Its locks would not exclude those of the former one.",
+                            + " names a new or retired group. Its locks would not exclude those of the former one.",
                     "Leave " + moved.get()
                             + " as it was. If the old groups are given up, stop all processes that use them,"
                             + " and set consenso.retired-groups=" + String.join(",", unused) + ".");

@@ -89,6 +89,19 @@ class GroupNamesTest {
 
         assertThat(apps.failure(member, "consenso.coordination.group=locks"))
                 .contains("consenso.coordination.group", "consenso.retired-groups=coordination");
-        apps.start(member, "consenso.coordination.group=locks", "consenso.retired-groups=coordination");
+        apps.start(member, "consenso.coordination.group=locks", "consenso.retired-groups=coordination")
+                .close();
+        assertThat(apps.failure(member, "consenso.retired-groups=coordination"))
+                .contains("consenso.coordination.group");
+    }
+
+    @Test
+    @Tag("process")
+    void aMemberRefusesToReturnToTheDefaultName(@TempDir Path directory) {
+        List<String> member = Apps.member("a", "a=" + Apps.address(), directory);
+        apps.start(WithShedLock.class, member, "consenso.shedlock.group=jobs").close();
+
+        assertThat(apps.failure(WithShedLock.class, member))
+                .contains("consenso.shedlock.group", "consenso.retired-groups=jobs");
     }
 }
