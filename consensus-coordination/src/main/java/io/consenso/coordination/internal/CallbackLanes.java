@@ -31,8 +31,8 @@ import org.slf4j.Logger;
  * Calls listeners and completes futures, one at a time and in order. If a call has waited for 100 ms, the slow calls before
  * it keep their lanes, and the others continue on a new one. The calls of one listener never overlap and keep their order.
  *
- * <p>At most 256 calls block like that. Then only futures without callbacks and urgent calls pass, each kind on a few spare
- * lanes. Thread-safe.
+ * <p>A backlog of short calls stays in order. After 100 ms, urgent calls pass it, then failures, and futures without callbacks
+ * complete on a few spare lanes. At most 256 calls block. Then urgent calls get spare lanes too. Thread-safe.
  */
 public final class CallbackLanes {
     private static final Logger LOG = ForeignText.logger(CallbackLanes.class);
@@ -60,6 +60,7 @@ public final class CallbackLanes {
     // Lane of control only.
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
     private final ArrayDeque<Call> waitingUrgent = new ArrayDeque<>();
+    private final ArrayDeque<Call> waitingFailures = new ArrayDeque<>();
     private final Set<Call> running = new LinkedHashSet<>();
     private final CallbackLog log;
 
@@ -75,22 +76,31 @@ public final class CallbackLanes {
     private Host.Lane shared;
     private @Nullable Call current;
     private int ownLanes;
+    private long passAtNanos = Long.MIN_VALUE;
     private boolean isCheckingWaits;
     private boolean isCheckingBlocks;
+
+    private enum Priority {
+        NONE,
+        FAILURE,
+        URGENT
+    }
 
     private static final class Call {
         /** The listener, or the future that the task completes. */
         private final Object listener;
 
         private final Runnable task;
+        private final Priority priority;
         private final long addedNanos;
         private volatile @Nullable Thread thread;
         private long beganNanos;
         private boolean isLogged;
 
-        Call(Object listener, Runnable task, long addedNanos) {
+        Call(Object listener, Runnable task, Priority priority, long addedNanos) {
             this.listener = listener;
             this.task = task;
+            this.priority = priority;
             this.addedNanos = addedNanos;
         }
     }
@@ -117,12 +127,12 @@ public final class CallbackLanes {
 
     /** Sends an event to a listener. Logs what it throws. */
     public <L> void tell(L listener, Consumer<L> event) {
-        add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), false);
+        add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), Priority.NONE);
     }
 
     /** Like {@link #tell}, but after 100 ms the call passes all others. Use it for all events of a listener, or for none. */
     public <L> void tellUrgently(L listener, Consumer<L> event) {
-        add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), true);
+        add(listener, () -> ApplicationCalls.tell(() -> event.accept(listener)), Priority.URGENT);
     }
 
     /**
@@ -150,11 +160,16 @@ public final class CallbackLanes {
 
     /** Runs a task that completes this future of the application. */
     public void complete(CompletableFuture<?> future, Runnable completion) {
-        complete(future, completion, false);
+        complete(future, completion, Priority.NONE);
     }
 
-    private void complete(CompletableFuture<?> future, Runnable completion, boolean isUrgent) {
-        add(future, () -> Surroundings.isolate(completion::run), isUrgent);
+    /** Does the same for a request that has failed. After 100 ms, the task passes all calls but the urgent ones. */
+    public void completeFailed(CompletableFuture<?> future, Runnable completion) {
+        complete(future, completion, Priority.FAILURE);
+    }
+
+    private void complete(CompletableFuture<?> future, Runnable completion, Priority priority) {
+        add(future, () -> Surroundings.isolate(completion::run), priority);
     }
 
     /** Returns a future for the application with the outcome of this one. */
@@ -177,13 +192,16 @@ public final class CallbackLanes {
             if (isDone) {
                 completion.run();
             } else {
-                complete(handed, completion, isUrgent);
+                complete(
+                        handed,
+                        completion,
+                        isUrgent ? Priority.URGENT : failure == null ? Priority.NONE : Priority.FAILURE);
             }
         });
         return handed;
     }
 
-    private void add(Object listener, Runnable task, boolean isUrgent) {
+    private void add(Object listener, Runnable task, Priority priority) {
         if (!uses.begin()) {
             if (listener instanceof CompletableFuture<?> future && RequestFuture.mayBlock(future)) {
                 // The calling thread may be the apply lane of a replica.
@@ -193,11 +211,11 @@ public final class CallbackLanes {
             }
             return;
         }
-        Call call = new Call(listener, task, host.nanoTime());
+        Call call = new Call(listener, task, priority, host.nanoTime());
         control.execute(() -> {
             waiting.add(call);
-            if (isUrgent) {
-                waitingUrgent.add(call);
+            if (priority != Priority.NONE) {
+                queueOf(priority).add(call);
             }
             proceed();
         });
@@ -229,13 +247,26 @@ public final class CallbackLanes {
     }
 
     private Call takeNext() {
-        Call urgent = waitingUrgent.peek();
-        if (urgent == null
-                || (!urgent.equals(waiting.peek()) && host.nanoTime() - urgent.addedNanos < WAIT_NANOS_MAX)) {
-            return waiting.remove();
+        Call next = isLate(waitingUrgent.peek())
+                ? waitingUrgent.element()
+                : isLate(waitingFailures.peek()) ? waitingFailures.element() : waiting.element();
+        waiting.remove(next);
+        leavePriority(next);
+        return next;
+    }
+
+    private boolean isLate(@Nullable Call call) {
+        return call != null && host.nanoTime() - call.addedNanos >= WAIT_NANOS_MAX;
+    }
+
+    private void leavePriority(Call call) {
+        if (call.priority != Priority.NONE) {
+            queueOf(call.priority).remove(call);
         }
-        waiting.remove(urgent);
-        return waitingUrgent.remove();
+    }
+
+    private ArrayDeque<Call> queueOf(Priority priority) {
+        return priority == Priority.URGENT ? waitingUrgent : waitingFailures;
     }
 
     private long longestWaitNanos() {
@@ -299,7 +330,7 @@ public final class CallbackLanes {
         if (call != null && (isAtLimit || (isLate && call.thread != null && !seen.add(call.listener)))) {
             isAtLimit = !hasFreeLane();
             if (isAtLimit) {
-                passBlocked(call);
+                log.limitReached(host.nanoTime());
             } else {
                 slow.add(call.listener);
                 apart.put(call.listener, new ArrayDeque<>());
@@ -308,6 +339,9 @@ public final class CallbackLanes {
                 current = null;
             }
         }
+        if (current != null && (isAtLimit || (isLate && host.nanoTime() >= passAtNanos))) {
+            pass(current);
+        }
         proceed();
         if (!isLate || waiting.isEmpty() || seen.size() > SEEN_MAX) {
             seen.clear();
@@ -315,25 +349,17 @@ public final class CallbackLanes {
         }
     }
 
-    /** Moves the calls that need not wait for the shared lane to spare ones. */
+    /** Moves futures without callbacks to spare lanes, and at the limit also the urgent calls. */
     @SuppressWarnings("ReferenceEquality") // listeners are told apart by identity
-    private void passBlocked(Call blocking) {
-        log.limitReached(host.nanoTime());
+    private void pass(Call blocking) {
+        passAtNanos = host.nanoTime() + PASS_NANOS;
         for (int left = waiting.size(); left > 0; left--) {
             Call call = waiting.remove();
-            boolean isUrgent = call.equals(waitingUrgent.peek());
-            if (isUrgent) {
-                waitingUrgent.remove();
-            }
-            if (call.listener == blocking.listener) {
-                waiting.add(call);
-                if (isUrgent) {
-                    waitingUrgent.add(call);
-                }
-            } else if (call.listener instanceof CompletableFuture<?> future && !RequestFuture.mayBlock(future)) {
-                startApart(call, spareForFutures);
-            } else if (isUrgent) {
-                startApart(call, spareForUrgent);
+            boolean isHarmless =
+                    call.listener instanceof CompletableFuture<?> future && !RequestFuture.mayBlock(future);
+            if (call.listener != blocking.listener && (isHarmless || (isAtLimit && call.priority == Priority.URGENT))) {
+                leavePriority(call);
+                startApart(call, isHarmless ? spareForFutures : spareForUrgent);
             } else {
                 waiting.add(call);
             }

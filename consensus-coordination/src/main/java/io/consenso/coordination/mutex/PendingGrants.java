@@ -93,7 +93,7 @@ final class PendingGrants implements MutexObserver {
     public void failed(Request request, MutexException why) {
         CompletableFuture<MutexGrant> future = acquires.remove(request.number());
         if (future != null) {
-            callbacks.complete(future, () -> future.completeExceptionally(why));
+            callbacks.completeFailed(future, () -> future.completeExceptionally(why));
         }
     }
 
@@ -112,7 +112,7 @@ final class PendingGrants implements MutexObserver {
         for (Long number : new ArrayList<>(acquires.keySet())) {
             CompletableFuture<MutexGrant> future = acquires.remove(number);
             if (future != null) {
-                callbacks.complete(
+                callbacks.completeFailed(
                         future,
                         () -> future.completeExceptionally(
                                 new MutexException.Unavailable("the mutex has stopped: " + why.getMessage())));

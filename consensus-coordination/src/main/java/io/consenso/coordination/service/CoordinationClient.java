@@ -217,6 +217,8 @@ final class CoordinationClient implements MachineObserver {
             };
             if (isRefused) {
                 completion.run();
+            } else if (failure != null) {
+                callbacks.completeFailed(derived, completion);
             } else {
                 callbacks.complete(derived, completion);
             }

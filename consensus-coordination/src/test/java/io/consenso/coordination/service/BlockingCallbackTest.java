@@ -189,11 +189,14 @@ class BlockingCallbackTest {
             var unused = client.counter("counter").add(1).thenRun(() -> log.block(OneLog.LEASE));
         }));
         log.run(() -> blockAfter(client.counter("counter").add(1)));
-        assertThat(log.await(() -> client.counter("counter").add(1))).isEqualTo(257);
+        CompletableFuture<Long> behind =
+                log.ask(() -> client.counter("counter").add(1).thenApply(count -> count));
+        log.runLeases(0.5);
         assertThat(client.health().isReady()).isFalse();
 
         log.runLeases(2);
 
+        assertThat(behind).isCompletedWithValue(257L);
         assertThat(log.await(() -> client.counter("counter").add(1))).isEqualTo(258);
     }
 
@@ -242,6 +245,27 @@ class BlockingCallbackTest {
         CompletableFuture<Grant> late = log.ask(() -> client.lock("held").acquire(Duration.ofMillis(50)));
         log.simulation.run(Duration.ofMillis(400));
         assertThat(late).isCompletedExceptionally();
+    }
+
+    @Test
+    void aDeadlineAndAGrantPassTheBacklogOfFuturesWhoseCallbacksAreShort() {
+        lock("held");
+        List<Integer> order = new ArrayList<>();
+        log.run(() -> IntStream.range(0, 900).forEach(i -> {
+            var unused = client.counter("counter").add(1).thenRun(() -> {
+                log.block(Duration.ofMillis(1));
+                order.add(i);
+            });
+        }));
+        CompletableFuture<Boolean> hasFailed = log.ask(
+                () -> client.lock("held").acquire(Duration.ofMillis(50)).handle((grant, failure) -> failure != null));
+        CompletableFuture<Grant> free = log.ask(() -> client.lock("free").acquire(Duration.ofMillis(50)));
+
+        log.simulation.run(Duration.ofMillis(350));
+        assertThat(hasFailed).isCompletedWithValue(true);
+        assertThat(free).isCompleted();
+        log.simulation.run(Duration.ofSeconds(2));
+        assertThat(order).hasSize(900).isSorted();
     }
 
     @Test
