@@ -90,6 +90,14 @@ class ConsensoLockProviderTest {
                 return now + clockAheadMillis;
             }
 
+            /** The script is for one thread. {@link KeepAliveTest} runs the provider's own extensions. */
+            @Override
+            public Lane lane(String name) {
+                Lane lane = super.lane(name);
+                lane.close();
+                return lane;
+            }
+
             @Override
             public void await(CompletableFuture<?> future, long nanosMax) {
                 now += future.isDone() ? 0 : TimeUnit.NANOSECONDS.toMillis(nanosMax);
