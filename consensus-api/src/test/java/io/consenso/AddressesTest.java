@@ -129,4 +129,11 @@ class AddressesTest {
         assertThat(Addresses.withBrackets("a=::1:7,b=[::1]:8, c=fe80::1%eth0:9,d=beef:1,e=:::2\r"))
                 .isEqualTo("a=[::1]:7,b=[::1]:8, c=[fe80::1%eth0]:9,d=beef:1,e=[::]:2\r");
     }
+
+    @Test
+    void aHugeNumberInAnIpv6AddressIsRefusedInPlainWords() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Addresses.parse("[::1:99999999999.0.0.1]:2"))
+                .withMessageContaining("the brackets do not contain an IPv6 address");
+    }
 }
