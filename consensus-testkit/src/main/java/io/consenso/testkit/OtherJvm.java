@@ -36,8 +36,9 @@ record OtherJvm(String name, Process process, Path output, Path errors) implemen
         command.addAll(List.of(Long.toString(seed), Integer.toString(size), Integer.toString(number)));
         Path output = Files.createTempFile("consenso-probe", ".out");
         Path errors = Files.createTempFile("consenso-probe", ".err");
+        command.add(output.toString());
         ProcessBuilder builder =
-                new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(errors.toFile());
         builder.environment().put("CLASSPATH", classPath(List.of(contract, machine, StateMachineProbe.class)));
         String name = isElsewhere ? "another JVM with another locale, time zone and character set" : "another JVM";
         return new OtherJvm(name, builder.start(), output, errors);

@@ -3,7 +3,6 @@
 package io.consenso.testkit;
 
 import io.consenso.StateMachine;
-import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -11,14 +10,16 @@ import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The main class of {@link OtherJvm}. Prints a digest of the workload and each answer of the state machine. */
+/** The main class of {@link OtherJvm}. Writes a digest of the workload and each answer of the state machine. */
 final class StateMachineProbe {
     private StateMachineProbe() {}
 
-    /** Arguments: name of the contract class, seed, number of commands, number of identity hash codes to skip. */
+    /**
+     * Arguments: name of the contract class, seed, number of commands, number of identity hash codes to skip, and the file
+     * for the result. The standard output would not do, because the JVM prints its warnings there.
+     */
     public static void main(String[] args) throws ReflectiveOperationException, IOException {
-        System.setOut(System.err); // whatever the application prints must not appear between the answers
-        PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
+        PrintStream out = new PrintStream(new FileOutputStream(args[4]), false, StandardCharsets.UTF_8);
         for (int i = Integer.parseInt(args[3]) * 7; i >= 0; i--) {
             // Every JVM assigns the same identity hash codes in the same order, unless some were used before.
             out.flush();

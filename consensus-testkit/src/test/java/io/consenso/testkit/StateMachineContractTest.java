@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.StateMachine;
@@ -40,6 +44,11 @@ class StateMachineContractTest {
     void aCorrectStateMachinePasses() throws Exception {
         assertThat(failuresHere(new Correct())).isEmpty();
         assertThat(failure(new Correct(), PROCESSES)).isEmpty();
+    }
+
+    @Test
+    void whatTheOtherJvmItselfPrintsIsNoReply() throws Exception {
+        assertThat(failure(new Noisy(), PROCESSES)).isEmpty();
     }
 
     @Test
@@ -212,6 +221,17 @@ class StateMachineContractTest {
             for (int left = data.readInt(); left > 0; left--) {
                 counts.put(data.readUTF(), data.readLong());
             }
+        }
+    }
+
+    /** Writes to the standard output past {@code System.out}, as the warnings of a JVM do. */
+    private static final class Noisy extends Correct {
+        @Override
+        protected StateMachine stateMachine() {
+            if (System.getProperty("sun.java.command", "").startsWith(StateMachineProbe.class.getName())) {
+                new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8).println("[warning]");
+            }
+            return super.stateMachine();
         }
     }
 
