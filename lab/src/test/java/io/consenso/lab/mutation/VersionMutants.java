@@ -25,7 +25,7 @@ final class VersionMutants {
                         "VersionAgreement",
                         "supported.getOrDefault(peer, Version.FIRST)",
                         "supported.getOrDefault(peer, own)",
-                        "ReplicaVersionTest#theVersionDoesNotRiseWhileAMemberIsDown"),
+                        "ReplicaVersionTest#withoutSealsTheVersionDoesNotRiseWhileAMemberIsDown"),
                 mutant(
                         "version-of-a-lost-connection-counted",
                         "What a member has reported does not count after its connection has ended.",

@@ -77,6 +77,13 @@ class ReplicaVersionTest extends ReplicaTest {
         }
     }
 
+    /** With seals, the leader also waits until each member has replayed its log. */
+    @Test
+    void withoutSealsTheVersionDoesNotRiseWhileAMemberIsDown() {
+        options.libraryVersion(3);
+        theVersionDoesNotRiseWhileAMemberIsDown();
+    }
+
     @Test
     void theVersionDoesNotRiseWhileAMemberIsDown() {
         startOld(5, 0, 1);

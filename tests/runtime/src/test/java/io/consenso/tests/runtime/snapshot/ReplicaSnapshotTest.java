@@ -348,6 +348,13 @@ class ReplicaSnapshotTest extends ReplicaTest {
     }
 
     /** Otherwise the entries between the two snapshots would be in neither the log nor a snapshot. */
+    /** Without seals, nothing else holds the older snapshot back. */
+    @Test
+    void withoutSealsASnapshotTakenHereNeverReplacesANewerOne() {
+        options.libraryVersion(3);
+        aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile();
+    }
+
     @Test
     void aSnapshotTakenHereNeverReplacesANewerOneFetchedMeanwhile() {
         options.trailingEntries(0).snapshotEvery(20, 1 << 30, NEVER);
