@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -66,14 +67,15 @@ class FaultShrinkTest extends EngineTest {
     @Tag("long")
     @Test
     void anEngineThatPromisesWhatIsNotOnDiskShowsAfterAFewPowerFailures() {
-        assertThatShrinks(this::breaksPromises, 3);
+        FaultSchedule smallest = assertThatShrinks(schedule -> breaksPromises(hasty(engine()), schedule), 3);
+        assertThat(breaksPromises(engine(), smallest)).as("without the bug").isFalse();
     }
 
     /**
      * Checks that at least one of several schedules becomes short. If a bug depends on timing, a schedule may keep
-     * faults that only delay others.
+     * faults that only delay others. Returns the short one.
      */
-    private static void assertThatShrinks(Predicate<FaultSchedule> fails, int stepsMax) {
+    private static FaultSchedule assertThatShrinks(Predicate<FaultSchedule> fails, int stepsMax) {
         List<FaultSchedule> tried = new ArrayList<>();
         boolean isShort = false;
         for (long seed = 1; !isShort && tried.size() < SCHEDULES_MAX && seed <= SEEDS_MAX; seed++) {
@@ -90,6 +92,7 @@ class FaultShrinkTest extends EngineTest {
             }
         }
         assertThat(isShort).as("one of %s", tried).isTrue();
+        return tried.get(tried.size() - 1);
     }
 
     private boolean diverges(FaultSchedule schedule) {
@@ -105,18 +108,26 @@ class FaultShrinkTest extends EngineTest {
         }
     }
 
-    private boolean breaksPromises(FaultSchedule schedule) {
+    private static boolean breaksPromises(EngineFactory<?> engine, FaultSchedule schedule) {
         try (Simulation simulation = new Simulation(1)) {
-            SimulatedCluster<JournalMachine> cluster =
-                    SimulatedCluster.of(simulation, hasty(engine()), 3, JournalMachine::new);
+            SimulatedCluster<JournalMachine> cluster = SimulatedCluster.of(simulation, engine, 3, JournalMachine::new);
             // Slow syncs, so that messages often leave before the data is on disk.
             cluster.nodes()
                     .forEach(node -> node.disk()
                             .options(DiskOptions.ssd().withSync(Duration.ofMillis(20), Duration.ofMillis(80))));
-            run(cluster, schedule);
+            Set<Long> acknowledged = run(cluster, schedule);
             // No disk fails here, so only the bug can make a replica halt.
-            return !cluster.halted().isEmpty() || differ(cluster);
+            return !cluster.halted().isEmpty()
+                    || differ(cluster)
+                    || !applied(cluster).containsAll(acknowledged);
         }
+    }
+
+    private static Set<Long> applied(SimulatedCluster<JournalMachine> cluster) {
+        return cluster.peers().stream()
+                .flatMap(peer -> cluster.machine(peer).commands().stream())
+                .map(command -> command.payload().toLong())
+                .collect(Collectors.toSet());
     }
 
     private static boolean differ(SimulatedCluster<JournalMachine> cluster) {
@@ -128,7 +139,8 @@ class FaultShrinkTest extends EngineTest {
         return ForwardingEngine.around(careful, (boot, engine) -> new Hasty<>(engine));
     }
 
-    private static void run(SimulatedCluster<?> cluster, FaultSchedule schedule) {
+    /** Returns the acknowledged numbers. */
+    private static Set<Long> run(SimulatedCluster<?> cluster, FaultSchedule schedule) {
         Simulation simulation = cluster.simulation();
         cluster.options(ReplicaOptions.builder()
                         .requestTimeout(Duration.ofSeconds(2))
@@ -142,12 +154,14 @@ class FaultShrinkTest extends EngineTest {
         simulation.run(LENGTH);
         faults.stopAndMend();
         simulation.run(Duration.ofSeconds(2));
+        return client.acknowledged;
     }
 
     /** Proposes numbers, one after the other. */
     private static final class Client {
         private final SimulatedCluster<?> cluster;
         private final RandomGenerator random;
+        private final Set<Long> acknowledged = new HashSet<>();
         private long next = 1;
 
         Client(SimulatedCluster<?> cluster) {
@@ -158,7 +172,7 @@ class FaultShrinkTest extends EngineTest {
         void act() {
             long id = next++;
             PeerId peer = cluster.peers().get(random.nextInt(cluster.peers().size()));
-            var unused = cluster.propose(peer, Bytes.ofLong(id));
+            var unused = cluster.propose(peer, Bytes.ofLong(id)).thenRun(() -> acknowledged.add(id));
             if (next < 300) {
                 cluster.simulation().after(Duration.ofMillis(20), this::act);
             }
