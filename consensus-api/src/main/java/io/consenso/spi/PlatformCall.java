@@ -22,7 +22,7 @@ final class PlatformCall<T, E extends Exception> {
         boolean wasInterrupted = Thread.currentThread().isInterrupted();
         Thread thread = Surroundings.capture().newThread("consenso-call", () -> run(wasInterrupted));
         thread.start();
-        await(thread);
+        await(thread, wasInterrupted);
         if (thrown instanceof Error error) {
             throw error;
         } else if (thrown != null) {
@@ -44,8 +44,9 @@ final class PlatformCall<T, E extends Exception> {
         }
     }
 
-    private void await(Thread thread) {
-        boolean isInterrupted = Thread.interrupted();
+    private void await(Thread thread, boolean wasInterrupted) {
+        // An interrupt that has come since the start must stay set, so that the wait passes it on.
+        boolean isInterrupted = wasInterrupted && Thread.interrupted();
         while (true) {
             try {
                 ended.await();
