@@ -141,13 +141,7 @@ class BlockingCallbackTest {
     @Tag("long")
     void atTheLimitOfLanesLossesAndFuturesWithoutCallbacksStillPass() {
         Grant held = lock("held");
-        LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
-        List<Boolean> leads = new ArrayList<>();
-        log.run(() -> {
-            latch.listen(leader -> leads.add(leader.isPresent()));
-            latch.campaign();
-        });
-        log.runLeases(0.1);
+        List<Boolean> leads = campaign();
         CompletableFuture<Void> revoked = log.ask(() -> held.lost().thenRun(() -> {}));
         CompletableFuture<Grant> late = log.ask(() -> client.lock("held").acquire(OneLog.LEASE));
         log.run(() -> IntStream.range(0, 300).forEach(i -> {
@@ -202,13 +196,7 @@ class BlockingCallbackTest {
 
     @Test
     void theListenerOfALatchPassesTheBacklogOfFuturesWhoseCallbacksAreShort() {
-        LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
-        List<Boolean> leads = new ArrayList<>();
-        log.run(() -> {
-            latch.listen(leader -> leads.add(leader.isPresent()));
-            latch.campaign();
-        });
-        log.runLeases(0.1);
+        List<Boolean> leads = campaign();
         log.run(() -> IntStream.range(0, 500).forEach(i -> {
             var unused = client.counter("counter").add(1).thenRun(() -> log.block(Duration.ofMillis(1)));
         }));
@@ -369,5 +357,17 @@ class BlockingCallbackTest {
         log.run(() -> client.leaderLatch("boss").campaign());
         assertThat(logged("will not lead 'boss'")).singleElement().asString().contains("closed");
         assertThat(client.health().isLive()).isFalse();
+    }
+
+    /** Campaigns in a latch. Returns for each call of its listener whether there was a leader. */
+    private List<Boolean> campaign() {
+        LeaderLatch latch = log.ask(() -> client.leaderLatch("boss"));
+        List<Boolean> leads = new ArrayList<>();
+        log.run(() -> {
+            latch.listen(leader -> leads.add(leader.isPresent()));
+            latch.campaign();
+        });
+        log.runLeases(0.1);
+        return leads;
     }
 }
