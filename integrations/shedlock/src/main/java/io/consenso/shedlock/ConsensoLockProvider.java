@@ -213,7 +213,7 @@ public final class ConsensoLockProvider implements ExtensibleLockProvider {
             return leftMillis > 0;
         }
 
-        /** A backup has the locks of the jobs that ran when it was taken, and nobody unlocks them. */
+        /** A backup has the locks of the jobs that ran when it was taken. No process releases them. */
         private void logIfRestored(LockReply refusal) {
             long leftMillis = refusal.untilMillis() - refusal.nowMillis();
             if (leftMillis > 0 && group.mayHaveRestored(atMostMillis - leftMillis)) {

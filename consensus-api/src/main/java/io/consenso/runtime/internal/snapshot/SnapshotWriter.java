@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * Writes captured states to the store. This runs on the lane that also writes fetched snapshots, so the apply lane does
  * not wait. If writing fails, the snapshot is discarded and a new one is taken after a pause.
  *
- * <p>That pause is 10 s at first, and doubles up to 10 minutes. The same holds if the state cannot be captured.
+ * <p>The pause doubles with each failure, from 10 s to 10 minutes. It also follows a failure to capture the state.
  */
 public final class SnapshotWriter {
     private static final Logger LOG = ForeignText.logger(SnapshotWriter.class);
