@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Builds a record of a migration. A number is a varint, and bytes follow their length. Static methods read it. */
+/** Builds a record, such as one of a migration. A number is a varint, and bytes follow their length. Static methods read it. */
 final class Fields {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -75,9 +75,14 @@ final class Fields {
         return bytes;
     }
 
+    static String readText(ByteBuffer in) {
+        return new String(readBytes(in), StandardCharsets.UTF_8);
+    }
+
+    /** Reads the name of a table or of an index. */
     static String readTableName(ByteBuffer in) {
-        String name = new String(readBytes(in), StandardCharsets.UTF_8);
-        if (!Table.isName(name)) {
+        String name = readText(in);
+        if (!Table.isName(name) && !TableIndex.isFamily(name)) {
             throw new IllegalArgumentException("a record of a migration has an invalid name of a table");
         }
         return name;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that are not in RocksDB yet, with one save point. Those after it are sorted by key, and those before it are
- * {@link BufferedRows}. These wait until there are enough, or until a scan, a view or a capture needs them.
+ * {@link BufferedRows}. These wait until there are enough, or until a scan, a view or a capture needs them. A
+ * deleted range hides older rows, and goes to RocksDB at the next save point.
  *
  * <p>RocksDB's own indexed batch rebuilds its whole index at each rollback, so an entry with many rejected commands would
  * take quadratic time. Its iterators also must not be used across a write.
@@ -29,6 +30,7 @@ final class IndexedBatch {
     private final StateDatabase database;
     private final Map<String, BufferedRows> saved = new HashMap<>();
     private final Map<String, NavigableMap<byte[], byte[]>> unsaved = new HashMap<>();
+    private final Map<String, Gaps> deleted = new HashMap<>();
     private long savedBytes;
     private long unsavedBytes;
     private boolean expectsMigration;
@@ -62,10 +64,47 @@ final class IndexedBatch {
 
             @Override
             public boolean read(KeyRange keys, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
-                return database.read(null, family, keys, rowsMax, target);
+                return readSaved(family, keys, rowsMax, target);
+            }
+
+            @Override
+            public boolean hides(byte[] key) {
+                return isInDeletedRange(family, key) && !unsaved(family).containsKey(key);
             }
         };
         return Scan.of(stored, unsaved(family), range);
+    }
+
+    /** Reads like {@link StateDatabase#read}, but around the deleted ranges. The target is empty. */
+    private boolean readSaved(
+            String family, KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target) {
+        Gaps ranges = deleted.get(family);
+        KeyRange rest = range;
+        while (!rest.isEmpty()) {
+            KeyRange gap = ranges == null ? null : ranges.next(rest, Gaps.LATEST);
+            if (gap == null) {
+                return database.read(null, family, rest, rowsMax, target);
+            }
+            database.read(null, family, rest.before(gap), rowsMax, target);
+            if (!target.isEmpty()) {
+                return true;
+            }
+            rest = rest.past(gap);
+        }
+        return false;
+    }
+
+    private boolean isInDeletedRange(String family, byte[] key) {
+        Gaps ranges = deleted.get(family);
+        return ranges != null && ranges.find(key) != null;
+    }
+
+    /** Returns the ranges that were deleted after the save point. All {@link #unsaved} writes in them came later. */
+    List<KeyRange> deletedRanges(String family) {
+        Gaps ranges = deleted.get(family);
+        return ranges == null
+                ? List.of()
+                : ranges.all().stream().map(Gaps.Gap::keys).toList();
     }
 
     /** Returns the writes after the save point. See {@link #isDeletion}. */
@@ -78,7 +117,7 @@ final class IndexedBatch {
         if (value != null) {
             return isDeletion(value) ? null : value;
         }
-        return getSaved(family, key);
+        return isInDeletedRange(family, key) ? null : getSaved(family, key);
     }
 
     /** Returns the value at the save point. */
@@ -94,6 +133,15 @@ final class IndexedBatch {
         unsavedBytes += size(key, value);
     }
 
+    /** Deletes the keys of a range, in a time that does not depend on their number. */
+    void deleteRange(String family, KeyRange range) {
+        if (!range.isEmpty()) {
+            range.partOf(unsaved(family)).clear();
+            deleted.computeIfAbsent(family, name -> new Gaps()).add(range, 0, List.of());
+            unsavedBytes += size(range.lower, range.upper);
+        }
+    }
+
     static long size(byte[] key, byte @Nullable [] value) {
         return (long) WRITE_OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
     }
@@ -104,11 +152,19 @@ final class IndexedBatch {
 
     /** Sets the save point. Writes a full buffer at once, which no view can notice: views are taken between entries. */
     void save() {
+        if (!deleted.isEmpty()) {
+            deleted.keySet().forEach(this::saveDeletedRanges);
+        }
         unsaved.forEach((family, rows) -> rows.forEach((key, value) -> save(family, key, value)));
         rollBack();
         if (savedBytes >= database.bufferBytes() / (expectsMigration ? SMALL_BUFFER_DIVISOR : 1)) {
             write();
         }
+    }
+
+    private void saveDeletedRanges(String family) {
+        write(family);
+        deletedRanges(family).forEach(range -> database.deleteRange(family, range));
     }
 
     private void save(String family, byte[] key, byte[] value) {
@@ -121,6 +177,7 @@ final class IndexedBatch {
     void rollBack() {
         if (unsavedBytes > 0) {
             unsaved.values().forEach(Map::clear);
+            deleted.clear();
             unsavedBytes = 0;
         }
     }

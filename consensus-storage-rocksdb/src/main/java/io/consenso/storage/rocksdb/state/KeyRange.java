@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,6 +24,19 @@ final class KeyRange {
         this.lower = lower;
         this.upper = upper;
         this.isDescending = isDescending;
+    }
+
+    static KeyRange between(byte[] lower, byte @Nullable [] upper) {
+        return new KeyRange(lower, upper, false);
+    }
+
+    static KeyRange only(byte[] key) {
+        return between(key, successor(key));
+    }
+
+    /** Returns the lowest key above this one. */
+    static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
     }
 
     static KeyRange prefix(byte[] prefix) {
@@ -50,7 +64,41 @@ final class KeyRange {
 
     /** Returns what remains to be read after this key. */
     KeyRange after(byte[] key) {
-        return isDescending ? until(key) : from(Arrays.copyOf(key, key.length + 1));
+        return isDescending ? until(key) : from(successor(key));
+    }
+
+    /** Returns the keys that are higher than all of another range. */
+    KeyRange above(KeyRange other) {
+        return other.upper == null ? until(new byte[0]) : from(other.upper);
+    }
+
+    /** Returns the keys that are read before those of another range. */
+    KeyRange before(KeyRange other) {
+        return isDescending ? above(other) : until(other.lower);
+    }
+
+    /** Returns the keys that are read after those of another range. */
+    KeyRange past(KeyRange other) {
+        return isDescending ? until(other.lower) : above(other);
+    }
+
+    /** Returns the keys that another range has, too. */
+    KeyRange within(KeyRange other) {
+        return other.upper == null ? from(other.lower) : from(other.lower).until(other.upper);
+    }
+
+    /** Returns the range that has each of these keys behind a prefix. */
+    KeyRange behind(byte[] prefix) {
+        KeyRange rest = prefix(prefix).from(new Fields().raw(prefix).raw(lower).toArray());
+        return upper == null ? rest : rest.until(new Fields().raw(prefix).raw(upper).toArray());
+    }
+
+    boolean contains(byte[] key) {
+        return Arrays.compareUnsigned(key, lower) >= 0 && (upper == null || Arrays.compareUnsigned(key, upper) < 0);
+    }
+
+    boolean covers(KeyRange other) {
+        return other.until(lower).isEmpty() && other.above(this).isEmpty();
     }
 
     boolean isEmpty() {
@@ -67,8 +115,22 @@ final class KeyRange {
         if (rows.isEmpty() || isEmpty()) {
             return null;
         }
-        NavigableMap<byte[], V> part =
-                upper == null ? rows.tailMap(lower, true) : rows.subMap(lower, true, upper, false);
+        NavigableMap<byte[], V> part = partOf(rows);
         return isDescending ? part.lastEntry() : part.firstEntry();
+    }
+
+    /** Returns a view of the entries in this range, which must not be empty. */
+    <V> NavigableMap<byte[], V> partOf(NavigableMap<byte[], V> rows) {
+        return upper == null ? rows.tailMap(lower, true) : rows.subMap(lower, true, upper, false);
+    }
+
+    /** Writes the bounds without the direction. */
+    Fields writeTo(Fields out) {
+        out.bytes(lower);
+        return upper == null ? out.number(0) : out.number(1).bytes(upper);
+    }
+
+    static KeyRange read(ByteBuffer in) {
+        return between(Fields.readBytes(in), Fields.readInt(in) == 0 ? null : Fields.readBytes(in));
     }
 }

@@ -16,7 +16,7 @@ final class MigrationCursor {
     /** An estimate of the rows that no pass has read. */
     long unread;
 
-    /** How many keys are queued, because commands have written them after their conversion. */
+    /** How many keys and ranges are queued, because commands have changed them after their conversion. */
     long dirty;
 
     /** The lowest number in that queue, and the number for the next key. */

@@ -14,8 +14,21 @@ import java.util.List;
  * @param drops the tables whose rows go away
  */
 record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
-    /** A step that reads the source, and writes the shadow of the target. */
-    record Pass(String source, String target, boolean keepsKeys) {
+    // The kinds of a pass.
+    private static final int FILLS = 0;
+    private static final int CONVERTS = 1;
+    private static final int INDEXES = 2;
+
+    /**
+     * A step that reads the source, and writes the shadow of the target.
+     *
+     * @param definition empty unless the target is an index
+     */
+    record Pass(String source, String target, boolean keepsKeys, String definition) {
+        boolean fillsIndex() {
+            return !definition.isEmpty();
+        }
+
         String shadow() {
             return ColumnFamilies.shadowOf(target);
         }
@@ -29,7 +42,8 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
             if (source == null) {
                 drops.add(step.target().name());
             } else {
-                passes.add(new Pass(source.name(), step.target().name(), step.keepsKeys()));
+                TableIndex<?, ?, ?> index = step.filledIndex();
+                passes.add(new Pass(source.name(), step.target().name(), step.keepsKeys(), index == null ? "" : index.definition()));
             }
         }
         return new MigrationLayout(version, passes, drops);
@@ -37,7 +51,14 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
 
     Fields writeTo(Fields out) {
         out.number(version).number(passes.size());
-        passes.forEach(pass -> out.text(pass.source()).text(pass.target()).number(pass.keepsKeys() ? 1 : 0));
+        for (Pass pass : passes) {
+            out.text(pass.source()).text(pass.target());
+            if (pass.fillsIndex()) {
+                out.number(INDEXES).text(pass.definition());
+            } else {
+                out.number(pass.keepsKeys() ? CONVERTS : FILLS);
+            }
+        }
         out.number(drops.size());
         drops.forEach(out::text);
         return out;
@@ -47,7 +68,10 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
         int version = Fields.readInt(in);
         List<Pass> passes = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {
-            passes.add(new Pass(Fields.readTableName(in), Fields.readTableName(in), Fields.readInt(in) == 1));
+            String source = Fields.readTableName(in);
+            String target = Fields.readTableName(in);
+            int kind = Fields.readInt(in);
+            passes.add(new Pass(source, target, kind == CONVERTS, kind == INDEXES ? Fields.readText(in) : ""));
         }
         List<String> drops = new ArrayList<>();
         for (int left = Fields.readInt(in); left > 0; left--) {

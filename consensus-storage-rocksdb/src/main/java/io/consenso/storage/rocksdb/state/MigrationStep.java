@@ -15,19 +15,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes one table of a {@link RocksStateMachine} for a new version of the application. Immutable.
+ * Changes one table or index of a {@link RocksStateMachine} for a new version of the application. Immutable.
  *
  * <pre>{@code
  * protected List<MigrationStep> migrationSteps() {
  *     return List.of(
  *             MigrationStep.convert(2, OLD_JOBS, JOBS, (id, old) -> new Job(old.queue(), old.text(), 0)),
- *             MigrationStep.fill(2, OLD_JOBS, BY_QUEUE, (id, old) -> Map.of(old.queue() + "/" + id, id)),
+ *             MigrationStep.index(2, BY_QUEUE),
  *             MigrationStep.drop(2, STATISTICS));
  * }
  * }</pre>
  *
  * <p>All steps of a version read the tables of the earlier version, which commands and queries go on using. Their results
  * appear together, just before the version takes effect. A row that a command changes meanwhile is converted again.
+ * If a step replaces a table, the indexes of that table are filled anew from its result.
  *
  * <p>The functions must depend only on their arguments. They run on the leader, and each replica tries them on a few
  * rows when it opens its state. If one throws on the leader, the migration stops until a corrected build leads. Rows
@@ -41,6 +42,8 @@ public final class MigrationStep {
     private final Table<?, ?> target;
     private final boolean keepsKeys;
     private final BiFunction<byte[], byte[], List<Row>> function;
+    private final @Nullable TableIndex<?, ?, ?> index;
+    private final boolean refusesDuplicates;
 
     private MigrationStep(
             int version,
@@ -48,6 +51,17 @@ public final class MigrationStep {
             Table<?, ?> target,
             boolean keepsKeys,
             BiFunction<byte[], byte[], List<Row>> function) {
+        this(version, source, target, keepsKeys, function, null, false);
+    }
+
+    private MigrationStep(
+            int version,
+            @Nullable Table<?, ?> source,
+            Table<?, ?> target,
+            boolean keepsKeys,
+            BiFunction<byte[], byte[], List<Row>> function,
+            @Nullable TableIndex<?, ?, ?> index,
+            boolean refusesDuplicates) {
         if (version < 2) {
             throw new IllegalArgumentException("a step leads to version 2 or higher, not to " + version);
         }
@@ -56,6 +70,8 @@ public final class MigrationStep {
         this.target = Objects.requireNonNull(target);
         this.keepsKeys = keepsKeys;
         this.function = function;
+        this.index = index;
+        this.refusesDuplicates = refusesDuplicates;
     }
 
     /**
@@ -77,8 +93,8 @@ public final class MigrationStep {
     }
 
     /**
-     * Returns a step that derives any number of rows from each row, such as those of an index. If several rows derive the
-     * same key, the value of the last one in the order of {@code from} counts.
+     * Returns a step that derives any number of rows from each row. If several rows derive the same key, the value of the
+     * last one in the order of {@code from} counts. But if {@code to} has an index, the migration stops at such rows.
      *
      * @param to a table that is empty, or is dropped in the same version. With the name of {@code from}, the derived rows
      *     replace that table, for example to change keys or to leave rows out
@@ -102,6 +118,44 @@ public final class MigrationStep {
         return new MigrationStep(version, null, table, false, (key, value) -> List.of());
     }
 
+    /**
+     * Returns a step that fills an index, which then exists from this version on. It replaces an earlier index with the same
+     * name. Pass both to the constructor of the state machine.
+     *
+     * <p>If two rows have the same key in a unique index, the migration stops until a command changes one of them.
+     */
+    public static MigrationStep index(int version, TableIndex<?, ?, ?> index) {
+        Table<?, ?> table = index.table();
+        return new MigrationStep(version, table, table, true, (key, value) -> List.of(new Row(key, value)))
+                .thenIndex(index);
+    }
+
+    /** Returns a step that removes an index. Earlier versions still keep it, so pass it to the constructor. */
+    public static MigrationStep drop(int version, TableIndex<?, ?, ?> index) {
+        return drop(version, Table.raw(index.family()));
+    }
+
+    /** Returns a step that fills an index with the entries of the rows that this one derives. */
+    MigrationStep thenIndex(TableIndex<?, ?, ?> filled) {
+        BiFunction<byte[], byte[], List<Row>> entries = function.andThen(rows -> {
+            List<Row> derived = new ArrayList<>();
+            for (Row row : rows) {
+                byte[] entry = filled.entryOf(row.key, Objects.requireNonNull(row.value));
+                if (entry != null) {
+                    derived.add(new Row(entry, row.key));
+                }
+            }
+            return derived;
+        });
+        return new MigrationStep(
+                version, source, Table.raw(filled.family()), false, entries, filled, filled.isUnique());
+    }
+
+    /** Returns a copy in which no row replaces another, whose entries would stay in an index. */
+    MigrationStep withoutDuplicates() {
+        return new MigrationStep(version, source, target, keepsKeys, function, index, !keepsKeys);
+    }
+
     /** Checks the steps of a state machine with these tables, and groups them. */
     static Map<Integer, List<MigrationStep>> byVersion(List<MigrationStep> steps, Set<String> tables) {
         Set<String> written = new HashSet<>();
@@ -109,7 +163,7 @@ public final class MigrationStep {
             if (step.source == null) {
                 continue;
             }
-            if (!tables.contains(step.source.name()) || !tables.contains(step.target.name())) {
+            if (!tables.contains(step.source.name()) || (step.index == null && !tables.contains(step.target.name()))) {
                 throw new IllegalArgumentException(step + " uses a table that was not passed to the constructor");
             } else if (!written.add(step.version + " " + step.target)) {
                 throw new IllegalArgumentException(step + " writes the same table as another step of its version");
@@ -132,6 +186,22 @@ public final class MigrationStep {
         return keepsKeys;
     }
 
+    /** Null unless the step fills an index. */
+    @Nullable
+    TableIndex<?, ?, ?> filledIndex() {
+        return index;
+    }
+
+    /** Returns whether the migration must stop if two rows derive the same key. */
+    boolean refusesDuplicates() {
+        return refusesDuplicates;
+    }
+
+    /** Returns a key of the source as text. */
+    String describe(byte[] key) {
+        return String.valueOf(Objects.requireNonNull(source).decodeKey(key));
+    }
+
     /** Runs the application's function on a stored row. */
     List<Row> derive(byte[] key, byte[] value) {
         try {
@@ -143,6 +213,9 @@ public final class MigrationStep {
 
     @Override
     public String toString() {
+        if (index != null) {
+            return "index(" + version + ", " + index + ")";
+        }
         String tables =
                 source == null ? "drop(" + version : (keepsKeys ? "convert(" : "fill(") + version + ", " + source;
         return tables + ", " + target + ")";

@@ -4,14 +4,18 @@ package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
 import io.consenso.MigratingState;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes one part of a migration on the leader: first the dirty keys, then further rows. Changes no row.
+ * Computes one part of a migration on the leader: first the dirty keys, then the deleted ranges, then further rows. Changes no row.
  *
  * <p>A part aims at 4 ms and 256 KiB, and has at most 2,048 rows.
  */
@@ -25,6 +29,13 @@ final class PartBuilder {
     private final List<MigrationStep> passes;
     private final int rowsMax;
     private final Fields out = new Fields();
+
+    /** The source of each key that a pass without duplicates has derived in this part. A key follows its pass. */
+    private final Map<Bytes, byte[]> claimed = new HashMap<>();
+
+    /** Null if this part begins the migration. */
+    private @Nullable RunningMigration continued;
+
     private int rows;
 
     PartBuilder(StateDatabase database, IndexedBatch batch, int version, List<MigrationStep> steps, int rowsMax) {
@@ -40,7 +51,8 @@ final class PartBuilder {
         boolean hasRoom = true;
         if (running != null && running.layout().equals(layout)) {
             cursor = running.copyOfCursor();
-            hasRoom = addDirty(running.dirtyKeys().iterator(), cursor);
+            continued = running;
+            hasRoom = addDirty(running.dirtyKeys().iterator(), cursor) && addSweeps(running, cursor);
         } else {
             cursor = begin();
         }
@@ -70,6 +82,7 @@ final class PartBuilder {
         for (MigrationLayout.Pass pass : layout.passes()) {
             String target = pass.target();
             if (!target.equals(pass.source())
+                    && !pass.fillsIndex()
                     && !layout.drops().contains(target)
                     && batch.scan(target, KeyRange.ALL).findFirst().isPresent()) {
                 throw new IllegalStateException(
@@ -83,7 +96,7 @@ final class PartBuilder {
     private boolean addDirty(Iterator<RunningMigration.DirtyKey> keys, MigrationCursor cursor) {
         while (keys.hasNext()) {
             RunningMigration.DirtyKey dirty = keys.next();
-            byte[] value = batch.get(layout.passes().get(dirty.pass()).source(), dirty.key());
+            byte[] value = sourceValue(dirty.pass(), dirty.key());
             Fields record = new Fields().number(RunningMigration.DIRTY_ROW).number(dirty.pass());
             if (!tryAdd(record, dirty.pass(), dirty.key(), value)) {
                 return false;
@@ -91,6 +104,33 @@ final class PartBuilder {
             cursor.dirty--;
         }
         return true;
+    }
+
+    /** Returns whether all deleted ranges have fitted. */
+    private boolean addSweeps(RunningMigration running, MigrationCursor cursor) {
+        for (Iterator<RunningMigration.Sweep> sweeps = running.sweeps().iterator(); sweeps.hasNext(); ) {
+            RunningMigration.Sweep sweep = sweeps.next();
+            Iterator<byte[]> keys = running.shadow(sweep.pass()).sourcesIn(sweep.keys()).iterator();
+            while (keys.hasNext()) {
+                byte[] key = keys.next();
+                Fields record = new Fields().number(RunningMigration.SWEPT_ROW).number(sweep.number());
+                // A later command may have written the key again.
+                if (!tryAdd(record, sweep.pass(), key, sourceValue(sweep.pass(), key))) {
+                    return false;
+                }
+            }
+            if (rows == rowsMax) {
+                return false;
+            }
+            out.number(RunningMigration.END_OF_SWEEP).number(sweep.number());
+            rows++;
+            cursor.dirty--;
+        }
+        return true;
+    }
+
+    private byte @Nullable [] sourceValue(int pass, byte[] key) {
+        return batch.get(layout.passes().get(pass).source(), key);
     }
 
     /** Returns whether the rest of the cursor's pass has fitted. */
@@ -115,6 +155,9 @@ final class PartBuilder {
             return false;
         }
         List<Row> derived = value == null ? List.of() : passes.get(pass).derive(key, value);
+        if (passes.get(pass).refusesDuplicates()) {
+            requireNoDuplicates(pass, key, derived);
+        }
         record.bytes(key).number(derived.size());
         derived.forEach(row -> record.bytes(row.key).bytes(Objects.requireNonNull(row.value)));
         if (rows > 0 && out.size() + record.size() > BYTES_MAX) {
@@ -123,5 +166,29 @@ final class PartBuilder {
         out.raw(record.toArray());
         rows++;
         return true;
+    }
+
+    private void requireNoDuplicates(int pass, byte[] key, List<Row> derived) {
+        MigrationStep step = passes.get(pass);
+        if (new HashSet<>(derived).size() < derived.size()) {
+            throw new IllegalStateException(step + " derives the same key twice from the row " + step.describe(key));
+        }
+        derived.forEach(row -> requireOnlySource(pass, key, row));
+    }
+
+    /** An earlier claim does not count if a command has changed its row since. That row is checked when its turn comes. */
+    private void requireOnlySource(int pass, byte[] key, Row row) {
+        MigrationStep step = passes.get(pass);
+        byte[] inThisPart =
+                claimed.put(Bytes.wrap(new Fields().number(pass).raw(row.key).toArray()), key);
+        Stream<byte[]> earlier =
+                continued == null ? Stream.empty() : continued.shadow(pass).claimants(row.key);
+        for (byte[] other : Stream.concat(Stream.ofNullable(inThisPart), earlier).toList()) {
+            byte[] value = Arrays.equals(other, key) ? null : sourceValue(pass, other);
+            if (value != null && step.derive(other, value).contains(row)) {
+                throw new IllegalStateException(step + " derives the same key from the rows " + step.describe(other)
+                        + " and " + step.describe(key) + "; change or delete one of them");
+            }
+        }
     }
 }

@@ -42,7 +42,7 @@ import org.rocksdb.DBOptions;
  * <p>An error of RocksDB is thrown as {@link IOError}. It halts this replica, even if the subclass catches it.
  *
  * <p>A later build can add tables. If it no longer names a table, the rows stay. To convert, fill or drop tables, it
- * declares {@link #migrationSteps}.
+ * declares {@link #migrationSteps}. So it does to add or remove a {@link TableIndex}.
  *
  * <p>Each snapshot verifies RocksDB's checksums in the new files, except blob files. If one is damaged, the replica
  * discards that snapshot and fetches the state of another member. In a group of one, it halts instead, and rebuilds the
@@ -58,12 +58,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     private static final byte[] VERSION = {'v'};
 
     private final Map<String, Table<?, ?>> declared = new HashMap<>();
+    private final List<TableIndex<?, ?, ?>> declaredIndexes;
     private final MigratingState migrating = new Migrating();
     private volatile @Nullable StateDatabase database;
     private @Nullable IndexedBatch batch;
     private @Nullable CommandTables current;
     private @Nullable RunningMigration migration;
-    private @Nullable Map<Integer, List<MigrationStep>> steps;
+    private @Nullable IndexPlan plan;
+    private @Nullable Indexes indexes;
     private boolean isMigratingAsked;
 
     /** The version that the database has reached. */
@@ -76,10 +78,27 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     /** Creates a state machine with these tables. Throws {@link IllegalArgumentException} if two have the same name. */
     protected RocksStateMachine(Schema<C, Q, R, E> schema, Table<?, ?>... tables) {
+        this(schema, List.of(tables), List.of());
+    }
+
+    /**
+     * Creates a state machine with these tables and their indexes. Throws {@link IllegalArgumentException} if two tables
+     * have the same name, or the table of an index is missing.
+     */
+    protected RocksStateMachine(
+            Schema<C, Q, R, E> schema,
+            List<? extends Table<?, ?>> tables,
+            List<? extends TableIndex<?, ?, ?>> indexes) {
         super(schema);
         for (Table<?, ?> table : tables) {
             if (declared.put(table.name(), table) != null) {
                 throw new IllegalArgumentException("two tables have the name " + table);
+            }
+        }
+        declaredIndexes = List.copyOf(indexes);
+        for (TableIndex<?, ?, ?> index : declaredIndexes) {
+            if (!declared.containsKey(index.table().name())) {
+                throw new IllegalArgumentException("the table of " + index + " was not passed to the constructor");
             }
         }
     }
@@ -137,7 +156,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
 
     /**
      * Fills the empty tables from a snapshot that is a stream. Override it to import the snapshots of the state machine that
-     * the group had before. By default, reads what {@link #writeSnapshot} writes by default.
+     * the group had before, or for a {@linkplain io.consenso.runtime.Backup#importState first load}. By default, reads what {@link #writeSnapshot} writes by default.
      *
      * <p>In this example, the earlier state machine wrote a count, followed by pairs of name and number:
      *
@@ -232,6 +251,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         announcedVersion = raised;
         if (database != null && raised > version) {
             requireMigrated(raised);
+            indexes = new Indexes(plan(), raised, database(), batch());
             change(tables -> versionRaised(raised, tables));
             storeVersion(raised);
         }
@@ -245,10 +265,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     private Map<Integer, List<MigrationStep>> steps() {
-        if (steps == null) {
-            steps = MigrationStep.byVersion(migrationSteps(), declared.keySet());
+        return plan().steps();
+    }
+
+    private IndexPlan plan() {
+        if (plan == null) {
+            plan = new IndexPlan(declaredIndexes, MigrationStep.byVersion(migrationSteps(), declared.keySet()));
         }
-        return steps;
+        return plan;
     }
 
     /** Also offers the {@link MigratingState} that runs the {@link #migrationSteps}. */
@@ -287,7 +311,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     private CommandTables begin() {
         // Below that version, some members may run another state machine, which adds no writes to its digest.
         boolean isDigested = version >= directoriesFrom();
-        current = new CommandTables(database(), batch(), version, isDigested ? effects() : null);
+        current = new CommandTables(database(), batch(), opened(indexes), version, isDigested ? effects() : null);
         return current;
     }
 
@@ -320,7 +344,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         }
         batch().write();
         return new SnapshotView(
-                database(), index, version, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
+                database(), opened(indexes), index, version, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
     }
 
     @Override
@@ -330,9 +354,14 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         StateDatabase opened = StateDatabase.open(live, declared, this);
         var writes = new IndexedBatch(opened);
         try {
+            if (!opened.resume()) {
+                new IndexMarks(writes).revokeAll();
+            }
             migration = RunningMigration.load(opened, writes);
             byte[] stored = opened.get(null, StateDatabase.OWN_FAMILY, VERSION);
             version = stored == null ? 1 : (int) Bytes.wrap(stored).toLong();
+            indexes = new Indexes(plan(), version, opened, writes);
+            indexes.requireUsable(writes);
             if (migration == null) {
                 all.keySet().stream()
                         .filter(to -> to > version)
@@ -342,6 +371,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         } catch (IOError e) {
             opened.close();
             throw new IOException(e.getMessage(), e);
+        } catch (Throwable t) {
+            opened.close();
+            throw t;
         }
         database = opened;
         batch = writes;
@@ -357,7 +389,7 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     @Override
     public final void capture(Path target) {
         batch().write();
-        database().capture(target);
+        database().capture(target, !opened(indexes).isEmpty());
     }
 
     @Override
@@ -399,10 +431,10 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     public final void restore(InputStream in) throws IOException {
         RunningMigration.discard(database(), batch());
         InputStream stream = in.markSupported() ? in : new BufferedInputStream(in);
-        var loader = new StreamImport(batch());
-        SnapshotView before = takeView(lastIndex);
+        deleteAllRows();
+        indexes = new Indexes(plan(), announcedVersion, database(), batch());
+        var loader = new StreamImport(batch(), indexes);
         try {
-            loader.delete(before);
             if (RowStream.isOfMigration(stream)) {
                 RowStream.read(stream, loader);
             } else {
@@ -410,11 +442,21 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
             }
         } finally {
             loader.end();
-            before.release();
         }
         migration = RunningMigration.load(database(), batch());
         storeVersion(announcedVersion);
         batch().write();
+    }
+
+    private void deleteAllRows() {
+        SnapshotView before = takeView(lastIndex);
+        try {
+            before.familyNames().forEach(table -> batch().deleteRange(table, KeyRange.ALL));
+        } finally {
+            before.release();
+        }
+        new IndexMarks(batch()).revokeAll();
+        batch().save();
     }
 
     @Override

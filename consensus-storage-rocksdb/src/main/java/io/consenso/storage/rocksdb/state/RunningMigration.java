@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A migration between its first and its last part. Applies parts, and queues the keys that commands write behind the
- * cursor. It calls no code of the application, and keeps everything in the database.
+ * A migration between its first and its last part. Applies parts, and queues the keys that commands write and the
+ * ranges that they delete behind the cursor. It calls no code of the application, and keeps everything in the database.
  */
 final class RunningMigration {
     // The records of a part; see docs/internals/wire-format.md.
@@ -22,12 +22,15 @@ final class RunningMigration {
     static final int DIRTY_ROW = 3;
     static final int END_OF_PASS = 4;
     static final int FINISH = 5;
+    static final int SWEPT_ROW = 6;
+    static final int END_OF_SWEEP = 7;
 
     // The keys in the family of the work, beside those of ShadowRows.
     private static final byte[] LAYOUT = {'l'};
     private static final byte[] CURSOR = {'p'};
     private static final int MARK = 'm';
     private static final byte QUEUE = 'q';
+    private static final byte SWEEPS = 's';
 
     private final StateDatabase database;
     private final IndexedBatch batch;
@@ -38,6 +41,14 @@ final class RunningMigration {
     /** A key of the source of a pass. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record DirtyKey(int pass, byte[] key) {}
+
+    /** A deleted range of the source of a pass. Parts remove the rows that were derived from it. */
+    record Sweep(long number, int pass, KeyRange keys) {
+        static Sweep read(byte[] stored) {
+            ByteBuffer in = ByteBuffer.wrap(stored);
+            return new Sweep(Fields.readNumber(in), Fields.readInt(in), KeyRange.read(in));
+        }
+    }
 
     private RunningMigration(
             StateDatabase database, IndexedBatch batch, MigrationLayout layout, MigrationCursor cursor) {
@@ -119,12 +130,22 @@ final class RunningMigration {
                 shadow(pass).replace(key, readRows(in), digest);
                 cursor.head = unmark(mark(pass, key)) + 1;
             }
+            case SWEPT_ROW -> {
+                Sweep sweep = findSweep(Fields.readNumber(in));
+                byte[] key = Fields.readBytes(in);
+                shadow(sweep.pass()).replace(key, readRows(in), digest);
+                store(new Sweep(sweep.number(), sweep.pass(), sweep.keys().after(key)));
+            }
+            case END_OF_SWEEP -> {
+                batch.put(ColumnFamilies.WORK, numbered(SWEEPS, findSweep(Fields.readNumber(in)).number()), null);
+                cursor.dirty--;
+            }
             case END_OF_PASS -> cursor.afterPass();
             default -> throw new IllegalArgumentException("the part has a record of the unknown kind " + kind);
         }
     }
 
-    private ShadowRows shadow(int pass) {
+    ShadowRows shadow(int pass) {
         if (pass >= shadows.size()) {
             throw new IllegalArgumentException("the part has a row of step " + pass + ", which its migration lacks");
         }
@@ -140,6 +161,7 @@ final class RunningMigration {
     }
 
     private void finish() {
+        new IndexMarks(batch).follow(layout);
         batch.save();
         batch.setExpectsMigration(false);
         batch.discard(ColumnFamilies.WORK);
@@ -153,6 +175,10 @@ final class RunningMigration {
         boolean hasChanged = false;
         for (int pass = 0; pass < shadows.size(); pass++) {
             String source = layout.passes().get(pass).source();
+            for (KeyRange range : batch.deletedRanges(source)) {
+                followDeletion(pass, range);
+                hasChanged = true;
+            }
             for (Map.Entry<byte[], byte[]> write : batch.unsaved(source).entrySet()) {
                 byte[] key = write.getKey();
                 boolean exists = !IndexedBatch.isDeletion(write.getValue());
@@ -168,6 +194,36 @@ final class RunningMigration {
         if (hasChanged) {
             storeCursor();
         }
+    }
+
+    private void followDeletion(int pass, KeyRange range) {
+        MigrationLayout.Pass step = layout.passes().get(pass);
+        if (step.keepsKeys()) {
+            batch.deleteRange(step.shadow(), range);
+        } else if (shadows.get(pass).sourcesIn(range).findFirst().isPresent()) {
+            store(new Sweep(cursor.tail++, pass, range));
+            cursor.dirty++;
+        }
+    }
+
+    private void store(Sweep sweep) {
+        Fields fields = new Fields().number(sweep.number()).number(sweep.pass());
+        batch.put(ColumnFamilies.WORK, numbered(SWEEPS, sweep.number()), sweep.keys().writeTo(fields).toArray());
+    }
+
+    private Sweep findSweep(long number) {
+        byte[] stored = batch.get(ColumnFamilies.WORK, numbered(SWEEPS, number));
+        if (stored == null) {
+            throw new IllegalArgumentException("the part sweeps a range that no command has deleted");
+        }
+        return Sweep.read(stored);
+    }
+
+    Stream<Sweep> sweeps() {
+        return cursor.dirty == 0
+                ? Stream.empty()
+                : batch.scan(ColumnFamilies.WORK, KeyRange.prefix(new byte[] {SWEEPS}))
+                        .map(row -> Sweep.read(row.getValue()));
     }
 
     private void setDirty(int pass, byte[] key, boolean isDirty) {
@@ -227,6 +283,10 @@ final class RunningMigration {
     }
 
     private static byte[] queued(long number) {
-        return ByteBuffer.allocate(1 + Long.BYTES).put(QUEUE).putLong(number).array();
+        return numbered(QUEUE, number);
+    }
+
+    private static byte[] numbered(byte kind, long number) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(number).array();
     }
 }

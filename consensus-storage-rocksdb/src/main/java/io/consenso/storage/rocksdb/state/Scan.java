@@ -35,6 +35,11 @@ final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
 
         /** See {@link StateDatabase#read}. */
         boolean read(KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target);
+
+        /** Returns whether the deletion of a range has removed a row since it was read. */
+        default boolean hides(byte[] key) {
+            return false;
+        }
     }
 
     private Scan(Source source, NavigableMap<byte[], byte[]> pending, KeyRange range) {
@@ -53,7 +58,7 @@ final class Scan implements Spliterator<Map.Entry<byte[], byte[]>> {
         source.requireValid();
         for (Map.Entry<byte[], byte[]> row = next(); row != null; row = next()) {
             remaining = remaining.after(row.getKey());
-            if (!IndexedBatch.isDeletion(row.getValue())) {
+            if (!IndexedBatch.isDeletion(row.getValue()) && !source.hides(row.getKey())) {
                 action.accept(row);
                 return true;
             }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,23 @@ final class ShadowRows {
     /** Returns whether anything is derived from this key. */
     boolean has(byte[] source) {
         return (keepsKeys ? batch.get(shadow, source) : batch.get(ColumnFamilies.WORK, keysOf(source))) != null;
+    }
+
+    /** Returns the source keys in a range from which a pass that makes new keys has derived anything. */
+    Stream<byte[]> sourcesIn(KeyRange range) {
+        byte[] prefix = keysOf(new byte[0]);
+        return endsOfKeys(range.behind(prefix), prefix.length);
+    }
+
+    /** Returns the source keys that claim a key. */
+    Stream<byte[]> claimants(byte[] key) {
+        byte[] prefix = claim(key, new byte[0]);
+        return batch.get(shadow, key) == null ? Stream.empty() : endsOfKeys(KeyRange.prefix(prefix), prefix.length);
+    }
+
+    private Stream<byte[]> endsOfKeys(KeyRange range, int from) {
+        return batch.scan(ColumnFamilies.WORK, range)
+                .map(row -> Arrays.copyOfRange(row.getKey(), from, row.getKey().length));
     }
 
     /** Adds the rows of a source key that is higher than all earlier ones. */

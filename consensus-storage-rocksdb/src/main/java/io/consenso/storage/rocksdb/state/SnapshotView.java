@@ -15,22 +15,25 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
 /** A snapshot of RocksDB. Each read holds a lock, so that {@link #release} never frees what a native call uses. */
-final class SnapshotView implements TableView {
+final class SnapshotView implements TableView, Indexes.Rows {
     private static final NavigableMap<byte[], byte[]> NO_WRITES = Collections.emptyNavigableMap();
 
     private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
     private final StateDatabase database;
+    private final Indexes indexes;
     private final long index;
     private final int version;
     private final BiFunction<Bytes, TableView, Bytes> answers;
     private final ReadOptions snapshot;
     private volatile boolean isReleased;
 
-    SnapshotView(StateDatabase database, long index, int version, BiFunction<Bytes, TableView, Bytes> answers) {
+    SnapshotView(StateDatabase database, Indexes indexes, long index, int version, BiFunction<Bytes, TableView, Bytes> answers) {
         this.database = database;
+        this.indexes = indexes;
         this.index = index;
         this.version = version;
         this.answers = answers;
@@ -49,24 +52,33 @@ final class SnapshotView implements TableView {
 
     @Override
     public <K, V> Optional<V> get(Table<K, V> table, K key) {
-        byte[] encoded = table.encodeKey(key);
-        byte[] value;
+        return table.decodeValue(get(database.familyOf(table), table.encodeKey(key)));
+    }
+
+    @Override
+    public <I, K, V> Optional<V> get(TableIndex<I, K, V> tableIndex, I key) {
+        return indexes.get(this, tableIndex, key);
+    }
+
+    @Override
+    public byte @Nullable [] get(String family, byte[] key) {
         lifecycle.readLock().lock();
         try {
             requireUnreleased();
-            value = database.get(snapshot, database.familyOf(table), encoded);
+            return database.get(snapshot, family, key);
         } finally {
             lifecycle.readLock().unlock();
         }
-        return table.decodeValue(value);
     }
 
     @Override
     public <K, V> Stream<Map.Entry<K, V>> scan(Range<K, V> range) {
-        return rows(database.familyOf(range.table()), range.keys()).map(range.table()::decode);
+        database.requireNamed(range.table());
+        return indexes.scan(this, range);
     }
 
-    Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range) {
+    @Override
+    public Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range) {
         Scan.Source stored = new Scan.Source() {
             @Override
             public void requireValid() {

@@ -6,6 +6,7 @@ import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import java.io.IOError;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,6 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -45,8 +44,12 @@ final class StateDatabase {
     /** The column family that every database has. It keeps the version of the group, and where tables have moved. */
     static final String OWN_FAMILY = "default";
 
-    private static final int PORTION_BYTES = 256 << 10;
-    private static final int CACHED_ROWS_MAX = 128;
+    /** The key of the last write before a capture. Its value is its own sequence number, followed by the gaps. */
+    private static final byte[] LAST_WRITE = {'n'};
+
+    /** Fewer rows are deleted one by one, because many range tombstones slow down all reads. */
+    private static final int RANGE_ROWS_MIN = 64;
+
     private static final long BYTES_BETWEEN_CHECKS = 256 << 10;
     private static final long QUICK_FLUSH_BYTES = 4 << 20;
 
@@ -58,7 +61,9 @@ final class StateDatabase {
     private final WriteOptions writes;
     private final ColumnFamilies families;
     private final Map<ReadOptions, Snapshot> snapshots = new ConcurrentHashMap<>();
+    private final Map<ReadOptions, Long> sequences = new ConcurrentHashMap<>();
     private final RocksDB db;
+    private final StoredRanges ranges;
     private volatile @Nullable IOException failure;
     private boolean isClosed;
     private long uncheckedBytes;
@@ -100,6 +105,7 @@ final class StateDatabase {
             db.close();
             throw t;
         }
+        ranges = new StoredRanges(db, families, latest, writes, sequences.values());
     }
 
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
@@ -125,10 +131,34 @@ final class StateDatabase {
 
     /** Returns the name of a table's column family. Which others exist depends on the past of this replica. */
     String familyOf(Table<?, ?> table) {
+        requireNamed(table);
+        return table.name();
+    }
+
+    void requireNamed(Table<?, ?> table) {
         if (!named.contains(table.name())) {
             throw new IllegalArgumentException("the table " + table + " was not passed to the constructor");
         }
-        return table.name();
+    }
+
+    /**
+     * Continues with the gaps of the capture that was opened. Call it before any write. Returns false if the capture has
+     * not noted its last write, or a build has written since that knows neither gaps nor indexes.
+     */
+    boolean resume() {
+        return call(() -> {
+            byte[] note = db.get(LAST_WRITE);
+            ByteBuffer in = note == null ? null : ByteBuffer.wrap(note);
+            if (in == null || Fields.readNumber(in) < db.getLatestSequenceNumber()) {
+                return false;
+            }
+            ranges.restoreGaps(handles(), in);
+            return true;
+        });
+    }
+
+    private List<ColumnFamilyHandle> handles() {
+        return families.handles();
     }
 
     /** Returns the sorted names of the shadows and tables of a snapshot, also of those that this build does not name. */
@@ -161,7 +191,7 @@ final class StateDatabase {
                 .orElse(null);
     }
 
-    /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more follow. */
+    /** Adds the first rows of a range to the target, at least one if there is any. Returns whether more may follow. */
     boolean read(
             @Nullable ReadOptions snapshot,
             String family,
@@ -173,41 +203,11 @@ final class StateDatabase {
             if (handle == null) {
                 return false;
             }
-            try (var lower = new Slice(range.lower);
-                    Slice upper = range.upper == null ? null : new Slice(range.upper);
-                    var bounded = new ReadOptions(snapshot == null ? latest : snapshot)) {
-                // A long scan must not push everything else out of the cache.
-                bounded.setTotalOrderSeek(true)
-                        .setFillCache(rowsMax <= CACHED_ROWS_MAX)
-                        .setIterateLowerBound(lower);
-                if (upper != null) {
-                    bounded.setIterateUpperBound(upper);
-                }
-                try (RocksIterator rows = db.newIterator(handle, bounded)) {
-                    return read(rows, range.isDescending, rowsMax, target);
-                }
-            }
+            FamilyReader reader = ranges.readerOf(handle);
+            return snapshot == null
+                    ? reader.read(latest, Gaps.LATEST, range, rowsMax, target)
+                    : reader.read(snapshot, Objects.requireNonNull(sequences.get(snapshot)), range, rowsMax, target);
         });
-    }
-
-    private static boolean read(
-            RocksIterator rows, boolean isDescending, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target)
-            throws RocksDBException {
-        Runnable start = isDescending ? rows::seekToLast : rows::seekToFirst;
-        Runnable step = isDescending ? rows::prev : rows::next;
-        long bytes = 0;
-        int count = 0;
-        for (start.run(); rows.isValid(); step.run()) {
-            if (count++ == rowsMax || bytes >= PORTION_BYTES) {
-                return true;
-            }
-            Map.Entry<byte[], byte[]> row = Map.entry(rows.key(), rows.value());
-            bytes += IndexedBatch.size(row.getKey(), row.getValue());
-            target.add(row);
-        }
-        // An iterator takes damaged data for the end.
-        rows.status();
-        return false;
     }
 
     /** Returns how many bytes of writes may wait in the heap. */
@@ -218,20 +218,39 @@ final class StateDatabase {
     /** Writes rows to a column family, and creates it if it is missing. */
     void write(String family, List<Row> rows) {
         call(() -> {
-            int id = families.findOrCreate(family).getID();
+            ColumnFamilyHandle handle = families.findOrCreate(family);
+            int id = handle.getID();
             for (int from = 0, until = 0; from < rows.size(); from = until) {
                 long bytes = 0;
-                while (until < rows.size() && bytes < PORTION_BYTES) {
+                while (until < rows.size() && bytes < Portion.BYTES) {
                     bytes += rows.get(until++).heapBytes();
                 }
                 try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
                     db.write(writes, batch);
                 }
+                ranges.readerOf(handle).follow(rows.subList(from, until));
                 uncapturedBytes += bytes;
                 uncheckedBytes += bytes;
                 if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
                     checkBackground();
                 }
+            }
+            return true;
+        });
+    }
+
+    /** Deletes the rows of a range, in a time that does not depend on their number. No write to it may be waiting. */
+    void deleteRange(String family, KeyRange range) {
+        call(() -> {
+            ColumnFamilyHandle handle = families.find(null, family);
+            if (handle == null) {
+                return false;
+            }
+            List<Map.Entry<byte[], byte[]>> few = ranges.readerOf(handle).readIfFew(range, RANGE_ROWS_MIN);
+            if (few == null) {
+                ranges.delete(handle, range);
+            } else {
+                write(family, few.stream().map(row -> new Row(row.getKey(), null)).toList());
             }
             return true;
         });
@@ -251,6 +270,7 @@ final class StateDatabase {
             Snapshot snapshot = Objects.requireNonNull(db.getSnapshot(), "these options of RocksDB allow no snapshots");
             ReadOptions reads = new ReadOptions().setSnapshot(snapshot);
             snapshots.put(reads, snapshot);
+            sequences.put(reads, snapshot.getSequenceNumber());
             families.pin(reads);
             return reads;
         });
@@ -262,6 +282,7 @@ final class StateDatabase {
             Snapshot snapshot = snapshots.remove(reads);
             if (snapshot != null) {
                 db.releaseSnapshot(snapshot);
+                sequences.remove(reads);
                 families.unpin(reads);
                 reads.close();
             }
@@ -281,14 +302,20 @@ final class StateDatabase {
 
     private void flush(boolean waits) throws RocksDBException {
         try (var flush = new FlushOptions()) {
-            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), families.handles());
+            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), handles());
         }
         uncapturedBytes = 0;
     }
 
-    void capture(Path target) {
+    /** @param mustResume whether {@link #resume} must succeed on the capture, even if there are no gaps */
+    void capture(Path target, boolean mustResume) {
         call(() -> {
             checkBackground();
+            byte[] gaps = ranges.encodeGaps(handles());
+            if (mustResume || gaps.length > 0) {
+                Fields note = new Fields().number(db.getLatestSequenceNumber() + 1);
+                write(OWN_FAMILY, List.of(new Row(LAST_WRITE, note.raw(gaps).toArray())));
+            }
             flush(true);
             LiveFiles.capture(db, directory, target);
             return true;
@@ -330,6 +357,7 @@ final class StateDatabase {
         try {
             if (!isClosed) {
                 isClosed = true;
+                ranges.stop();
                 snapshots.keySet().forEach(this::release);
                 db.close();
                 options.close();

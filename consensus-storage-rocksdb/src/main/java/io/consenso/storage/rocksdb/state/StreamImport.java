@@ -2,34 +2,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces all rows by those of a stream. It also keeps tables that this build does not name. */
+/**
+ * Fills empty tables with the rows of a stream. It also keeps tables that this build does not name. A stream has no entries
+ * of indexes, so they are derived from the rows.
+ */
 final class StreamImport implements TableLoader {
     private final IndexedBatch batch;
+    private final Indexes indexes;
     private @Nullable Thread owner = Thread.currentThread();
 
-    StreamImport(IndexedBatch batch) {
+    StreamImport(IndexedBatch batch, Indexes indexes) {
         this.batch = batch;
-    }
-
-    /** Deletes the rows that the view has. */
-    void delete(SnapshotView view) {
-        for (String table : view.familyNames()) {
-            view.rows(table, KeyRange.ALL).forEach(row -> write(table, row.getKey(), null));
-        }
+        this.indexes = indexes;
     }
 
     @Override
     public <K, V> void put(Table<K, V> table, K key, V value) {
-        write(table.name(), table.encodeKey(key), table.encodeValue(value));
-    }
-
-    private void write(String table, byte[] key, byte @Nullable [] value) {
+        byte[] encodedKey = table.encodeKey(key);
+        byte[] encodedValue = table.encodeValue(value);
         if (!Thread.currentThread().equals(owner)) {
             throw new IllegalStateException("the tables can be filled only during readSnapshot, and on its thread");
         }
-        batch.put(table, key, value);
+        List<Indexes.Change> changes = indexes.changes(batch, table.name(), encodedKey, encodedValue);
+        batch.put(table.name(), encodedKey, encodedValue);
+        changes.forEach(change -> batch.put(change.family(), change.entry().key, change.entry().value));
         batch.save();
     }
 

@@ -7,13 +7,16 @@ import io.consenso.Codec;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Names a column family of a {@link RocksStateMachine}, and the codecs of its keys and values. Immutable; declare it as a
  * constant.
  *
- * <p>Rows are ordered by the unsigned bytes of their keys. With {@link Codec#LONG}, negative keys come last.
+ * <p>If the keys are {@linkplain #of(String, Class, Codec) given by their class}, rows are ordered by the fields of their
+ * keys. With a codec, they are ordered by the unsigned bytes of their keys; with {@link Codec#LONG}, negative keys come last.
  *
  * @param <K> the keys
  * @param <V> the values
@@ -22,11 +25,13 @@ public final class Table<K, V> {
     private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
+    private final @Nullable KeyCodec<K> fields;
 
     private Table(String name, Codec<K> keys, Codec<V> values) {
         this.name = name;
         this.keys = new DepthSafeCodec<>(Objects.requireNonNull(keys));
         this.values = new DepthSafeCodec<>(Objects.requireNonNull(values));
+        fields = keys instanceof KeyCodec<K> ordered ? ordered : null;
     }
 
     /**
@@ -40,6 +45,28 @@ public final class Table<K, V> {
                     + " underscores, and is not 'default': " + name);
         }
         return new Table<>(name, keys, values);
+    }
+
+    /**
+     * Returns a table whose keys sort as their fields do: by the first field, then by the second, and so on.
+     *
+     * <pre>{@code
+     * record Reading(String sensor, Instant time) {}
+     *
+     * static final Table<Reading, Long> READINGS = Table.of("readings", Reading.class, Codec.LONG);
+     * }</pre>
+     *
+     * <p>A key or a field is a {@code boolean}, {@code byte}, {@code short}, {@code int}, {@code long}, {@code double},
+     * {@code String}, {@link Bytes}, {@code UUID}, {@code Instant}, {@code LocalDate}, an enum, or a record of these. It is
+     * never null. The order is that of {@code compareTo}, but bytes and UUIDs count as unsigned.
+     *
+     * <p>A later build may rename a record and its fields, and add constants at the end of an enum. Any other change needs
+     * {@link MigrationStep#fill}, and so does the change from a codec to a class.
+     *
+     * @throws IllegalArgumentException if the class cannot be a key
+     */
+    public static <K, V> Table<K, V> of(String name, Class<K> keys, Codec<V> values) {
+        return of(name, KeyCodec.of(keys), values);
     }
 
     /** Returns any column family as a table of bytes. */
@@ -57,17 +84,58 @@ public final class Table<K, V> {
 
     /** Returns the range of all rows. Its methods narrow it. */
     public Range<K, V> all() {
-        return new Range<>(this, KeyRange.ALL);
+        return new Range<>(this, null, KeyRange.ALL);
     }
 
-    /** Returns the range of the rows whose encoded keys begin with the encoding of this key. */
+    /**
+     * Returns the range of the rows whose keys begin with these fields. Its methods bound the next field.
+     *
+     * @param first the value of the first field, or a whole key
+     * @throws IllegalArgumentException if a value does not have the type of its field, or the keys are given by a codec
+     */
+    public Range<K, V> where(Object first, Object... more) {
+        return all().where(first, more);
+    }
+
+    /**
+     * Returns the range of the rows whose encoded keys begin with the encoding of this key. If the keys are given by their
+     * class, the last field counts as a prefix if it is a {@code String} or {@link Bytes}.
+     */
     public Range<K, V> prefix(K prefix) {
-        return encodedPrefix(keys.encode(prefix));
+        Bytes encoded = keys.encode(prefix);
+        boolean hasEnd = fields != null && fields.hasEnd(fields.fieldCount() - 1);
+        return encodedPrefix(hasEnd ? encoded.slice(0, encoded.length() - KeyField.END_BYTES) : encoded);
     }
 
     /** Returns the range of the rows whose encoded keys begin with these bytes, such as the first field of a key. */
     public Range<K, V> encodedPrefix(Bytes prefix) {
-        return new Range<>(this, KeyRange.prefix(prefix.toArray()));
+        return new Range<>(this, null, KeyRange.prefix(prefix.toArray()));
+    }
+
+    /**
+     * Returns an index of this table.
+     *
+     * @param name as for a table
+     * @param type the class of the keys of the index, as in {@link #of(String, Class, Codec)}
+     * @param keyOfValue computes that key from the value of a row
+     */
+    public <I> TableIndex<I, K, V> index(String name, Class<I> type, Function<? super V, ? extends I> keyOfValue) {
+        Objects.requireNonNull(keyOfValue);
+        return TableIndex.of(this, name, type, (key, value) -> keyOfValue.apply(value));
+    }
+
+    /** Returns an index whose keys depend on the key and the value of a row. */
+    public <I> TableIndex<I, K, V> index(
+            String name, Class<I> type, BiFunction<? super K, ? super V, ? extends I> keyOfRow) {
+        return TableIndex.of(this, name, type, keyOfRow);
+    }
+
+    KeyCodec<K> fields() {
+        if (fields == null) {
+            throw new IllegalArgumentException(
+                    "the keys of " + name + " have no fields, because a codec gives them; use prefix, from and until");
+        }
+        return fields;
     }
 
     byte[] encodeKey(K key) {
@@ -78,12 +146,16 @@ public final class Table<K, V> {
         return values.encode(Objects.requireNonNull(value, "the value is null")).toArray();
     }
 
+    K decodeKey(byte[] key) {
+        return keys.decode(Bytes.wrap(key));
+    }
+
     Optional<V> decodeValue(byte @Nullable [] value) {
         return value == null ? Optional.empty() : Optional.of(values.decode(Bytes.wrap(value)));
     }
 
     Map.Entry<K, V> decode(Map.Entry<byte[], byte[]> row) {
-        return Map.entry(keys.decode(Bytes.wrap(row.getKey())), values.decode(Bytes.wrap(row.getValue())));
+        return Map.entry(decodeKey(row.getKey()), values.decode(Bytes.wrap(row.getValue())));
     }
 
     @Override

@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.ConsensusException;
+import java.util.Map;
 
 /**
  * Reads and changes the tables for one command, on its thread. Reads see all earlier writes. A scan also sees writes to keys
@@ -11,13 +12,29 @@ import io.consenso.ConsensusException;
 public interface Tables extends TableReader {
     /**
      * The maximum size of the writes of one command, which are kept in the heap. Each counts with its key, its value and 128
-     * bytes more. Past it, a write throws {@link ConsensusException.Rejected}.
+     * bytes more, and so does each changed entry of an index. Past it, a write throws {@link ConsensusException.Rejected}.
      */
     int COMMAND_BYTES_MAX = 32 << 20;
 
-    /** Sets the value of a key. */
+    /** The most rows that {@link #deleteRange} removes one by one. */
+    int INDEXED_RANGE_ROWS_MAX = 10_000;
+
+    /** Sets the value of a key. See also {@link TableIndex#unique}. */
     <K, V> void put(Table<K, V> table, K key, V value);
 
     /** Removes a key, if it exists. */
     <K> void delete(Table<K, ?> table, K key);
+
+    /**
+     * Removes all rows of a range. For a whole table, and for any range of a table without indexes, this counts as one
+     * small write, and the time does not depend on the rows. Their files are freed in the background.
+     *
+     * <p>For a part of a table with indexes, and for a range of an index, it must read each row to find its entries.
+     *
+     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if it would read more than {@link
+     *     #INDEXED_RANGE_ROWS_MAX} rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
+     */
+    default <K, V> void deleteRange(Range<K, V> range) {
+        scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));
+    }
 }

@@ -13,6 +13,7 @@ import io.consenso.Schema;
 import io.consenso.StateView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,7 +39,11 @@ class ScriptedMachine extends RocksStateMachine<String, String, String, Bytes> {
     Function<TableView, String> query = view -> "";
 
     ScriptedMachine(Table<?, ?>... tables) {
-        super(Schema.of(Codec.UTF8, REPLIES).withQueries(Codec.UTF8), tables);
+        this(List.of(tables), List.of());
+    }
+
+    ScriptedMachine(List<Table<?, ?>> tables, List<TableIndex<?, ?, ?>> indexes) {
+        super(Schema.of(Codec.UTF8, REPLIES).withQueries(Codec.UTF8), tables, indexes);
     }
 
     @Override

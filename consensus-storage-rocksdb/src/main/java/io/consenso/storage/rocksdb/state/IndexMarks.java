@@ -1,0 +1,116 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+
+/**
+ * Records which indexes are complete. A <em>mark</em> in the default family has the definition of an index. An index gets
+ * it from a migration or while its table is empty, and loses it before the table can change without the index. Marks are
+ * not part of the digest or of a stream.
+ */
+final class IndexMarks {
+    private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
+    private static final String PREFIX = "i";
+    private static final int SAMPLE_ROWS = 8;
+
+    private final IndexedBatch batch;
+
+    IndexMarks(IndexedBatch batch) {
+        this.batch = batch;
+    }
+
+    /** Makes all marks invalid. */
+    void revokeAll() {
+        revoke("");
+    }
+
+    /** An invalid mark stays, so that {@link #keepOnly} finds the entries. */
+    private void revoke(String familyPrefix) {
+        read(familyPrefix).keySet().forEach(family -> set(family, ""));
+    }
+
+    /** Follows the last part of a migration. */
+    void follow(MigrationLayout layout) {
+        layout.drops().forEach(table -> revoke(TableIndex.familyPrefix(table)));
+        layout.passes().forEach(pass -> revoke(TableIndex.familyPrefix(pass.target())));
+        layout.passes().stream()
+                .filter(MigrationLayout.Pass::fillsIndex)
+                .forEach(pass -> set(pass.target(), pass.definition()));
+    }
+
+    /** Removes all other indexes, and returns those of the given ones that are not complete. Saves the batch. */
+    Set<TableIndex<?, ?, ?>> keepOnly(List<TableIndex<?, ?, ?>> indexes) {
+        Map<String, String> marks = read("");
+        Set<TableIndex<?, ?, ?>> incomplete = new HashSet<>();
+        for (TableIndex<?, ?, ?> index : indexes) {
+            if (index.definition().equals(marks.remove(index.family()))) {
+                continue;
+            }
+            if (isEmpty(index.table().name())) {
+                batch.deleteRange(index.family(), KeyRange.ALL);
+                set(index.family(), index.definition());
+            } else {
+                incomplete.add(index);
+            }
+        }
+        for (String family : marks.keySet()) {
+            if (!isEmpty(family)) {
+                LOG.warn("The index {} is removed, because this build does not declare it for this version", family);
+            }
+            batch.deleteRange(family, KeyRange.ALL);
+            batch.put(StateDatabase.OWN_FAMILY, key(family), null);
+        }
+        batch.save();
+        return incomplete;
+    }
+
+    /** Compares both ends of a table and of its index, which finds most changes of the functions. */
+    boolean matchesSample(TableIndex<?, ?, ?> index) {
+        String table = index.table().name();
+        for (KeyRange end : List.of(KeyRange.ALL, KeyRange.ALL.descending())) {
+            boolean hasEntries = batch.scan(table, end).limit(SAMPLE_ROWS).allMatch(row -> {
+                byte[] entry = index.entryOf(row.getKey(), row.getValue());
+                return entry == null || Arrays.equals(batch.get(index.family(), entry), row.getKey());
+            });
+            boolean hasRows = batch.scan(index.family(), end).limit(SAMPLE_ROWS).allMatch(entry -> {
+                byte[] value = batch.get(table, entry.getValue());
+                return value != null && Arrays.equals(index.entryOf(entry.getValue(), value), entry.getKey());
+            });
+            if (!hasEntries || !hasRows) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isEmpty(String family) {
+        return batch.scan(family, KeyRange.ALL).findFirst().isEmpty();
+    }
+
+    private Map<String, String> read(String familyPrefix) {
+        Map<String, String> marks = new TreeMap<>();
+        batch.scan(StateDatabase.OWN_FAMILY, KeyRange.prefix(key(familyPrefix)))
+                .forEach(mark -> marks.put(
+                        Bytes.wrap(mark.getKey()).slice(PREFIX.length()).toUtf8(),
+                        Bytes.wrap(mark.getValue()).toUtf8()));
+        return marks;
+    }
+
+    private void set(String family, String definition) {
+        batch.put(
+                StateDatabase.OWN_FAMILY, key(family), Bytes.ofUtf8(definition).toArray());
+    }
+
+    private static byte[] key(String family) {
+        return Bytes.ofUtf8(PREFIX + family).toArray();
+    }
+}

@@ -1,0 +1,175 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.ConsensusException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The indexes of one version of the group. Computes their changes, and finds rows through them. Immutable. */
+final class Indexes {
+    private final IndexPlan plan;
+    private final int version;
+    private final List<TableIndex<?, ?, ?>> all;
+    private final Map<String, List<TableIndex<?, ?, ?>>> byTable = new HashMap<>();
+    private final Set<TableIndex<?, ?, ?>> incomplete;
+
+    /** The stored rows that a command or a view sees. */
+    interface Rows {
+        byte @Nullable [] get(String family, byte[] key);
+
+        Stream<Map.Entry<byte[], byte[]>> rows(String family, KeyRange range);
+    }
+
+    /** A write to an index. */
+    record Change(String family, Row entry) {}
+
+    /** Prepares the database for the indexes of a version. Saves the batch. */
+    Indexes(IndexPlan plan, int version, StateDatabase database, IndexedBatch batch) {
+        this.plan = plan;
+        this.version = version;
+        all = plan.indexesOf(version);
+        incomplete = new IndexMarks(batch).keepOnly(all);
+        for (TableIndex<?, ?, ?> index : all) {
+            byTable.computeIfAbsent(index.table().name(), table -> new ArrayList<>())
+                    .add(index);
+            // Otherwise a command would wait for the new column family.
+            database.write(index.family(), List.of());
+        }
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Throws {@link IllegalStateException} unless each index is complete, and its stored entries fit its declaration. */
+    void requireUsable(IndexedBatch batch) {
+        for (TableIndex<?, ?, ?> index : all) {
+            requireComplete(index);
+            if (!new IndexMarks(batch).matchesSample(index)) {
+                throw changed(index);
+            }
+        }
+    }
+
+    private void requireComplete(TableIndex<?, ?, ?> index) {
+        if (incomplete.contains(index)) {
+            throw new IllegalStateException("the index " + index + " lacks rows of its table: it is new, it has other"
+                    + " fields, or a build without it has run; declare MigrationStep.index for a version above "
+                    + version);
+        }
+    }
+
+    private static IllegalStateException changed(TableIndex<?, ?, ?> index) {
+        return new IllegalStateException("the entries of the index " + index + " do not fit the functions of this"
+                + " build; keep the former ones, and fill a new index with MigrationStep.index");
+    }
+
+    /** Returns the indexes that a write to this table must change. */
+    List<TableIndex<?, ?, ?>> of(String table) {
+        return byTable.getOrDefault(table, List.of());
+    }
+
+    /** Returns what a write to a table changes in its indexes. Rejects a duplicate, and writes nothing. */
+    List<Change> changes(IndexedBatch batch, String table, byte[] key, byte @Nullable [] value) {
+        List<TableIndex<?, ?, ?>> indexes = of(table);
+        if (indexes.isEmpty()) {
+            return List.of();
+        }
+        // The new row is decoded, too. A codec may round a field, and a later write sees only what it has stored.
+        var before = new StoredRow(key, batch.get(table, key));
+        var after = new StoredRow(key, value);
+        List<Change> changes = new ArrayList<>();
+        for (TableIndex<?, ?, ?> index : indexes) {
+            requireComplete(index);
+            byte[] gone = before.entryIn(index);
+            byte[] added = after.entryIn(index);
+            if (Arrays.equals(gone, added)) {
+                continue;
+            }
+            if (gone != null) {
+                changes.add(new Change(index.family(), new Row(gone, null)));
+            }
+            if (added != null) {
+                if (index.isUnique() && batch.get(index.family(), added) != null) {
+                    throw new ConsensusException.Rejected(
+                            "DUPLICATE_KEY", "another row has the same key in the unique index " + index);
+                }
+                changes.add(new Change(index.family(), new Row(added, key)));
+            }
+        }
+        return changes;
+    }
+
+    /** Decodes a row once for all indexes of its table. */
+    private static final class StoredRow {
+        private final byte[] key;
+        private final byte @Nullable [] value;
+        private final Map<Table<?, ?>, Map.Entry<?, ?>> decoded = new HashMap<>(2);
+
+        StoredRow(byte[] key, byte @Nullable [] value) {
+            this.key = key;
+            this.value = value;
+        }
+
+        @SuppressWarnings("unchecked") // the table of the index has decoded it
+        <K, V> byte @Nullable [] entryIn(TableIndex<?, K, V> index) {
+            byte[] stored = value;
+            return stored == null
+                    ? null
+                    : index.entryOf(key, (Map.Entry<K, V>)
+                            decoded.computeIfAbsent(index.table(), table -> table.decode(Map.entry(key, stored))));
+        }
+    }
+
+    /** Returns the rows of a range of a table or of an index. */
+    <K, V> Stream<Map.Entry<K, V>> scan(Rows stored, Range<K, V> range) {
+        TableIndex<?, K, V> index = range.index();
+        if (index == null) {
+            return stored.rows(range.family(), range.keys()).map(range.table()::decode);
+        }
+        requireReadable(index);
+        return stored.rows(index.family(), range.keys())
+                .map(entry -> rowOf(stored, index, entry.getKey(), entry.getValue()));
+    }
+
+    /** Returns the value of the first row with a key in an index. */
+    <I, K, V> Optional<V> get(Rows stored, TableIndex<I, K, V> index, I key) {
+        Range<K, V> range = index.where(key);
+        if (!index.isUnique()) {
+            return scan(stored, range).findFirst().map(Map.Entry::getValue);
+        }
+        requireReadable(index);
+        byte[] entry = range.keys().lower;
+        byte[] found = stored.get(index.family(), entry);
+        return found == null
+                ? Optional.empty()
+                : Optional.of(rowOf(stored, index, entry, found).getValue());
+    }
+
+    private static <K, V> Map.Entry<K, V> rowOf(Rows stored, TableIndex<?, K, V> index, byte[] entry, byte[] key) {
+        byte[] value = stored.get(index.table().name(), key);
+        Map.Entry<K, V> row = value == null ? null : index.table().decode(Map.entry(key, value));
+        if (row == null || !Arrays.equals(index.entryOf(key, row), entry)) {
+            throw changed(index);
+        }
+        return row;
+    }
+
+    void requireReadable(TableIndex<?, ?, ?> index) {
+        if (!plan.declares(index)) {
+            throw new IllegalArgumentException("the index " + index + " was not passed to the constructor");
+        } else if (!all.contains(index)) {
+            throw new ConsensusException.Rejected(
+                    "NO_INDEX", "version " + version + " of the group does not have the index " + index);
+        }
+        requireComplete(index);
+    }
+}
