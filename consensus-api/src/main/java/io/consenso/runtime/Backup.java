@@ -180,19 +180,7 @@ public record Backup(long index, long length, int checksum) {
         Backup backup = read(in);
         PushbackInputStream content = new PushbackInputStream(in, BackupLabel.BYTES_MAX);
         String source = BackupLabel.peek(content).orElse(group);
-        Bytes marker =
-                Bytes.wrap(RuntimeState.newBuilder().setRestored(true).build().toByteArray());
-        storage.reuseGroup(group, () -> marker);
-        SnapshotStore snapshots = storage.snapshots(group);
-        if (!storage.log(group).hardState().orElse(marker).equals(marker)
-                || snapshots.latest().isPresent()) {
-            throw new IllegalStateException("the storage has data of group '" + group + "'; use an empty one");
-        }
-        // First, so that a replica does not start with an empty state if the rest fails.
-        storage.write(List.of(new Storage.GroupBatch(
-                group, new Log.Batch(Optional.of(marker), OptionalLong.empty(), List.of(), Optional.empty()))));
-        try (SnapshotStore.Writing writing =
-                snapshots.create(new SnapshotMeta(backup.index(), 1, Membership.of(List.of(self))))) {
+        try (SnapshotStore.Writing writing = beginHistory(storage, group, self, backup.index())) {
             new Content(content).copyRestTo(writing.out(), backup);
             writing.commit();
         }
@@ -204,6 +192,42 @@ public record Backup(long index, long length, int checksum) {
                             ForeignText.line(group));
         }
         return backup;
+    }
+
+    /**
+     * Creates a new group whose state is read from a stream, in a storage that no node uses. This is the fastest way to load
+     * much data, because it does not pass through the log. Continue as after {@link #restore}. Does not close the stream.
+     *
+     * <p>The stream is stored as the first snapshot. At its start, the replica passes it to {@link
+     * io.consenso.ReplicatedState#restore}, or to {@code readSnapshot} of a {@code RocksStateMachine}. Like every new
+     * group, this one has version 1 of the application at first.
+     *
+     * @throws IllegalStateException if the storage has data of this group
+     * @throws IOException if the stream cannot be read or written. You can try again
+     */
+    public static void importState(InputStream state, Storage storage, String group, PeerId self) throws IOException {
+        try (SnapshotStore.Writing writing = beginHistory(storage, group, self, 1)) {
+            SnapshotHeader.getDefaultInstance().writeDelimitedTo(writing.out());
+            state.transferTo(writing.out());
+            writing.commit();
+        }
+    }
+
+    /** Marks the group as restored, and begins its snapshot. */
+    private static SnapshotStore.Writing beginHistory(Storage storage, String group, PeerId self, long index)
+            throws IOException {
+        Bytes marker =
+                Bytes.wrap(RuntimeState.newBuilder().setRestored(true).build().toByteArray());
+        storage.reuseGroup(group, () -> marker);
+        SnapshotStore snapshots = storage.snapshots(group);
+        if (!storage.log(group).hardState().orElse(marker).equals(marker)
+                || snapshots.latest().isPresent()) {
+            throw new IllegalStateException("the storage has data of group '" + group + "'; use an empty one");
+        }
+        // First, so that a replica does not start with an empty state if the rest fails.
+        storage.write(List.of(new Storage.GroupBatch(
+                group, new Log.Batch(Optional.of(marker), OptionalLong.empty(), List.of(), Optional.empty()))));
+        return snapshots.create(new SnapshotMeta(index, 1, Membership.of(List.of(self))));
     }
 
     /** Counts the bytes that are read, and computes their checksum. */

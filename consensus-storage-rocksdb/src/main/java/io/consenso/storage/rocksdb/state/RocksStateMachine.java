@@ -344,7 +344,11 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         }
         batch().write();
         return new SnapshotView(
-                database(), opened(indexes), index, version, (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
+                database(),
+                opened(indexes),
+                index,
+                version,
+                (query, view) -> schema().answer(query, decoded -> answer(decoded, view)));
     }
 
     @Override
