@@ -129,7 +129,8 @@ final class CommandTables implements Tables, Indexes.Rows {
             Map.Entry<byte[], byte[]> next = found.next();
             byte[] key = index == null ? next.getKey() : next.getValue();
             keys.add(key);
-            bytes += IndexedBatch.size(key, index == null ? next.getValue() : get(range.table().name(), key));
+            bytes += IndexedBatch.size(
+                    key, index == null ? next.getValue() : get(range.table().name(), key));
             if (keys.size() > INDEXED_RANGE_ROWS_MAX || bytes > COMMAND_BYTES_MAX) {
                 throw new ConsensusException.Rejected(
                         "RANGE_TOO_LARGE",

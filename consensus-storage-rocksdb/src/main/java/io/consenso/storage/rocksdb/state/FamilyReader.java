@@ -28,6 +28,9 @@ final class FamilyReader {
     /** How many parts of split gaps wait for their test. In a short queue, reads join them before that. */
     private static final int UNTESTED_MAX = 32;
 
+    /** How many rows of a queue are read at once. Passing them after their deletion must not get a read stuck. */
+    private static final int HEAD_ROWS = 32;
+
     private final RocksDB db;
     private final ColumnFamilyHandle family;
     private final ReadOptions latest;
@@ -39,6 +42,7 @@ final class FamilyReader {
 
     // Of the thread that writes.
     private final Deque<Gaps.Gap> untested = new ArrayDeque<>();
+    private final QueueHeads heads = new QueueHeads();
     private long splits;
 
     /** Whether puts must be compared with gaps. It is set before the read that finds the first one. */
@@ -68,8 +72,18 @@ final class FamilyReader {
     boolean read(
             ReadOptions from, long sequence, KeyRange range, int rowsMax, Collection<Map.Entry<byte[], byte[]>> target)
             throws RocksDBException {
-        Found found = find(from, sequence, range, rowsMax, true);
+        boolean usesHeads = sequence == Gaps.LATEST && rowsMax <= HEAD_ROWS;
+        List<Map.Entry<byte[], byte[]>> head = usesHeads ? heads.read(range, rowsMax) : null;
+        if (head != null && !head.isEmpty()) {
+            target.addAll(head);
+            return true;
+        }
+        // If all rows of a window were deleted, it belongs to a queue.
+        Found found = find(from, sequence, range, head == null ? rowsMax : HEAD_ROWS, true);
         Portion portion = found.portion();
+        if (usesHeads && found.jumps() > 0) {
+            heads.add(range, portion);
+        }
         target.addAll(portion.rows());
         boolean isStuck = portion.end() == Portion.End.STUCK;
         // A snapshot needs a second read to extend a gap, so it waits until that pays.
@@ -143,8 +157,14 @@ final class FamilyReader {
         }
     }
 
+    /** Call it after RocksDB has deleted the range. */
+    void followDeletion(KeyRange range) {
+        heads.clear();
+        addGap(range);
+    }
+
     /** Notes that these keys have no rows now. */
-    synchronized void addGap(KeyRange empty) {
+    private synchronized void addGap(KeyRange empty) {
         isWatched = true;
         gaps.add(empty, db.getLatestSequenceNumber(), snapshots);
         gaps.trim(GAP_BYTES_MAX);
@@ -156,6 +176,7 @@ final class FamilyReader {
             return;
         }
         for (Row row : written) {
+            heads.follow(row);
             List<Gaps.Gap> parts = row.value == null ? List.of() : split(row.key);
             if (parts.isEmpty()) {
                 continue;

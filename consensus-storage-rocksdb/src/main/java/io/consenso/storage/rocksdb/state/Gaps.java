@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Ranges of keys that have no stored rows, and do not overlap. Not thread-safe. */
+/** Ranges of keys that do not overlap, and that a read need not search in RocksDB. Not thread-safe. */
 final class Gaps {
     /** The sequence number of a reader that sees all writes. */
     static final long LATEST = Long.MAX_VALUE;
@@ -33,6 +33,10 @@ final class Gaps {
     /** Returns the gaps in the order of their keys. */
     Collection<Gap> all() {
         return byLower.values();
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** Returns the gap that has this key. */

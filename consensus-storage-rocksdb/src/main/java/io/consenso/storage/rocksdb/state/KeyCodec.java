@@ -17,6 +17,7 @@ import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -112,11 +113,11 @@ final class KeyCodec<K> implements Codec<K> {
     }
 
     /** Returns the values of all fields if the only value is a whole key, and otherwise the values themselves. */
-    List<@Nullable Object> spread(Object first, Object[] more) {
-        List<@Nullable Object> values = new ArrayList<>();
+    List<Object> spread(Object first, Object[] more) {
+        List<Object> values = new ArrayList<>();
         if (more.length == 0 && type.isInstance(first)) {
             for (int i = 0; i < fields.size(); i++) {
-                values.add(valueOf(first, i));
+                values.add(Objects.requireNonNull(valueOf(first, i), "a field of the key is null"));
             }
         } else {
             values.add(first);

@@ -90,7 +90,9 @@ final class KeyRange {
     /** Returns the range that has each of these keys behind a prefix. */
     KeyRange behind(byte[] prefix) {
         KeyRange rest = prefix(prefix).from(new Fields().raw(prefix).raw(lower).toArray());
-        return upper == null ? rest : rest.until(new Fields().raw(prefix).raw(upper).toArray());
+        return upper == null
+                ? rest
+                : rest.until(new Fields().raw(prefix).raw(upper).toArray());
     }
 
     boolean contains(byte[] key) {

@@ -43,7 +43,11 @@ record MigrationLayout(int version, List<Pass> passes, List<String> drops) {
                 drops.add(step.target().name());
             } else {
                 TableIndex<?, ?, ?> index = step.filledIndex();
-                passes.add(new Pass(source.name(), step.target().name(), step.keepsKeys(), index == null ? "" : index.definition()));
+                passes.add(new Pass(
+                        source.name(),
+                        step.target().name(),
+                        step.keepsKeys(),
+                        index == null ? "" : index.definition()));
             }
         }
         return new MigrationLayout(version, passes, drops);

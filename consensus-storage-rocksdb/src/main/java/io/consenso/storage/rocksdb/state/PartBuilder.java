@@ -110,7 +110,8 @@ final class PartBuilder {
     private boolean addSweeps(RunningMigration running, MigrationCursor cursor) {
         for (Iterator<RunningMigration.Sweep> sweeps = running.sweeps().iterator(); sweeps.hasNext(); ) {
             RunningMigration.Sweep sweep = sweeps.next();
-            Iterator<byte[]> keys = running.shadow(sweep.pass()).sourcesIn(sweep.keys()).iterator();
+            Iterator<byte[]> keys =
+                    running.shadow(sweep.pass()).sourcesIn(sweep.keys()).iterator();
             while (keys.hasNext()) {
                 byte[] key = keys.next();
                 Fields record = new Fields().number(RunningMigration.SWEPT_ROW).number(sweep.number());
@@ -183,7 +184,8 @@ final class PartBuilder {
                 claimed.put(Bytes.wrap(new Fields().number(pass).raw(row.key).toArray()), key);
         Stream<byte[]> earlier =
                 continued == null ? Stream.empty() : continued.shadow(pass).claimants(row.key);
-        for (byte[] other : Stream.concat(Stream.ofNullable(inThisPart), earlier).toList()) {
+        for (byte[] other :
+                Stream.concat(Stream.ofNullable(inThisPart), earlier).toList()) {
             byte[] value = Arrays.equals(other, key) ? null : sourceValue(pass, other);
             if (value != null && step.derive(other, value).contains(row)) {
                 throw new IllegalStateException(step + " derives the same key from the rows " + step.describe(other)

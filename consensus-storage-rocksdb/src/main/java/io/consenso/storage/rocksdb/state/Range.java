@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 public final class Range<K, V> {
     private final Table<K, V> table;
     private final @Nullable TableIndex<?, K, V> index;
-    private final List<@Nullable Object> fixed;
+    private final List<Object> fixed;
     private final KeyRange keys;
 
     Range(Table<K, V> table, @Nullable TableIndex<?, K, V> index, KeyRange keys) {
         this(table, index, List.of(), keys);
     }
 
-    private Range(Table<K, V> table, @Nullable TableIndex<?, K, V> index, List<@Nullable Object> fixed, KeyRange keys) {
+    private Range(Table<K, V> table, @Nullable TableIndex<?, K, V> index, List<Object> fixed, KeyRange keys) {
         this.table = table;
         this.index = index;
         this.fixed = fixed;

@@ -54,7 +54,8 @@ final class RangeCompactions {
         try (var from = new Slice(lower);
                 var until = new Slice(upper)) {
             long bytes = db.getApproximateSizes(
-                    family, List.of(new org.rocksdb.Range(from, until)), SizeApproximationFlag.INCLUDE_FILES)[0];
+                            family, List.of(new org.rocksdb.Range(from, until)), SizeApproximationFlag.INCLUDE_FILES)[
+                    0];
             return bytes >= LARGE_BYTES
                     || (bytes >= SMALL_BYTES && 2 * bytes >= db.getLongProperty(family, "rocksdb.live-sst-files-size"));
         }

@@ -137,7 +137,10 @@ final class RunningMigration {
                 store(new Sweep(sweep.number(), sweep.pass(), sweep.keys().after(key)));
             }
             case END_OF_SWEEP -> {
-                batch.put(ColumnFamilies.WORK, numbered(SWEEPS, findSweep(Fields.readNumber(in)).number()), null);
+                batch.put(
+                        ColumnFamilies.WORK,
+                        numbered(SWEEPS, findSweep(Fields.readNumber(in)).number()),
+                        null);
                 cursor.dirty--;
             }
             case END_OF_PASS -> cursor.afterPass();
@@ -208,7 +211,10 @@ final class RunningMigration {
 
     private void store(Sweep sweep) {
         Fields fields = new Fields().number(sweep.number()).number(sweep.pass());
-        batch.put(ColumnFamilies.WORK, numbered(SWEEPS, sweep.number()), sweep.keys().writeTo(fields).toArray());
+        batch.put(
+                ColumnFamilies.WORK,
+                numbered(SWEEPS, sweep.number()),
+                sweep.keys().writeTo(fields).toArray());
     }
 
     private Sweep findSweep(long number) {

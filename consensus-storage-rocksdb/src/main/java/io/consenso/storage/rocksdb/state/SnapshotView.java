@@ -31,7 +31,12 @@ final class SnapshotView implements TableView, Indexes.Rows {
     private final ReadOptions snapshot;
     private volatile boolean isReleased;
 
-    SnapshotView(StateDatabase database, Indexes indexes, long index, int version, BiFunction<Bytes, TableView, Bytes> answers) {
+    SnapshotView(
+            StateDatabase database,
+            Indexes indexes,
+            long index,
+            int version,
+            BiFunction<Bytes, TableView, Bytes> answers) {
         this.database = database;
         this.indexes = indexes;
         this.index = index;

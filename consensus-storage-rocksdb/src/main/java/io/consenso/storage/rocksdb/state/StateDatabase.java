@@ -152,13 +152,9 @@ final class StateDatabase {
             if (in == null || Fields.readNumber(in) < db.getLatestSequenceNumber()) {
                 return false;
             }
-            ranges.restoreGaps(handles(), in);
+            ranges.restoreGaps(families.handles(), in);
             return true;
         });
-    }
-
-    private List<ColumnFamilyHandle> handles() {
-        return families.handles();
     }
 
     /** Returns the sorted names of the shadows and tables of a snapshot, also of those that this build does not name. */
@@ -250,7 +246,9 @@ final class StateDatabase {
             if (few == null) {
                 ranges.delete(handle, range);
             } else {
-                write(family, few.stream().map(row -> new Row(row.getKey(), null)).toList());
+                write(
+                        family,
+                        few.stream().map(row -> new Row(row.getKey(), null)).toList());
             }
             return true;
         });
@@ -302,7 +300,7 @@ final class StateDatabase {
 
     private void flush(boolean waits) throws RocksDBException {
         try (var flush = new FlushOptions()) {
-            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), handles());
+            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), families.handles());
         }
         uncapturedBytes = 0;
     }
@@ -311,7 +309,7 @@ final class StateDatabase {
     void capture(Path target, boolean mustResume) {
         call(() -> {
             checkBackground();
-            byte[] gaps = ranges.encodeGaps(handles());
+            byte[] gaps = ranges.encodeGaps(families.handles());
             if (mustResume || gaps.length > 0) {
                 Fields note = new Fields().number(db.getLatestSequenceNumber() + 1);
                 write(OWN_FAMILY, List.of(new Row(LAST_WRITE, note.raw(gaps).toArray())));
@@ -356,8 +354,8 @@ final class StateDatabase {
         lifecycle.writeLock().lock();
         try {
             if (!isClosed) {
-                isClosed = true;
                 ranges.stop();
+                isClosed = true;
                 snapshots.keySet().forEach(this::release);
                 db.close();
                 options.close();

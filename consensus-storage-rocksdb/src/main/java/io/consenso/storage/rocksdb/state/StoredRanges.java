@@ -51,7 +51,7 @@ final class StoredRanges {
     void delete(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
         byte[] upper = range.upper == null ? endOf(family, range) : range.upper;
         db.deleteRange(family, writes, range.lower, upper);
-        readerOf(family).addGap(range);
+        readerOf(family).followDeletion(range);
         if (compactions.isWorthwhile(family, range.lower, upper)) {
             var pin = new ReadOptions();
             families.pin(pin);

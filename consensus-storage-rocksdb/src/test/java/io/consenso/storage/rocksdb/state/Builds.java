@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.consenso.MigratingState;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -57,6 +59,7 @@ final class Builds implements AutoCloseable {
 
     /** Fills the next machine from a stream of the first. */
     ScriptedMachine stream(ScriptedMachine first, ScriptedMachine next) throws IOException {
+        assertThat(next.migrating()).isNotNull(); // a replica asks for it before it announces a version
         open(next).versionRaised(read(first, TableReader::version));
         next.restore(new ByteArrayInputStream(first.canonical()));
         return next;

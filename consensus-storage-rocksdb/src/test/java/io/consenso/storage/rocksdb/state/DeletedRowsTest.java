@@ -96,13 +96,12 @@ class DeletedRowsTest {
                 machine.run(tables -> tables.put(JOBS, turn, (long) turn.queue()));
             }
             for (int i = 0; i < 2 * QUEUES; i++) {
-                Range<Turn, Long> queue =
-                        switch (use) {
-                            case TABLE -> JOBS.all();
-                            case PREFIX, VIEW -> JOBS.where(i % QUEUES);
-                            case INDEX -> BY_QUEUE.where(i % QUEUES);
-                            case DESCENDING -> JOBS.where(i % QUEUES).descending();
-                        };
+                Range<Turn, Long> queue = switch (use) {
+                    case TABLE -> JOBS.all();
+                    case PREFIX, VIEW -> JOBS.where(i % QUEUES);
+                    case INDEX -> BY_QUEUE.where(i % QUEUES);
+                    case DESCENDING -> JOBS.where(i % QUEUES).descending();
+                };
                 Turn seen = use == Use.VIEW ? Builds.read(machine, view -> firstOf(view, queue)) : null;
                 machine.run(tables -> tables.delete(JOBS, seen == null ? firstOf(tables, queue) : seen));
             }

@@ -46,11 +46,14 @@ class KeyCodecTest {
 
     private static <K> void assertAscending(Class<K> type, List<K> keys) {
         KeyCodec<K> codec = KeyCodec.of(type);
-        List<byte[]> encoded = keys.stream().map(key -> codec.encode(key).toArray()).toList();
+        List<byte[]> encoded =
+                keys.stream().map(key -> codec.encode(key).toArray()).toList();
         assertThat(encoded.stream().map(Bytes::wrap).map(codec::decode)).containsExactlyElementsOf(keys);
         for (int i = 1; i < keys.size(); i++) {
             byte[] lower = encoded.get(i - 1);
-            assertThat(Arrays.compareUnsigned(lower, encoded.get(i))).as("%s", keys.get(i)).isNegative();
+            assertThat(Arrays.compareUnsigned(lower, encoded.get(i)))
+                    .as("%s", keys.get(i))
+                    .isNegative();
             assertThat(Arrays.mismatch(lower, encoded.get(i))).as("no prefix").isLessThan(lower.length);
         }
     }
@@ -89,7 +92,8 @@ class KeyCodecTest {
         assertAscending(
                 String.class,
                 Stream.concat(
-                                chars.stream(), chars.stream().flatMap(one -> chars.stream().map(two -> one + two)))
+                                chars.stream(),
+                                chars.stream().flatMap(one -> chars.stream().map(two -> one + two)))
                         .sorted()
                         .toList());
     }
@@ -128,7 +132,8 @@ class KeyCodecTest {
         assertThatThrownBy(() -> table.where("a", 1).below(2)).hasMessageContaining("no field number 3");
         assertThatThrownBy(() -> table.where("a").startingWith(2)).hasMessageContaining("only a String or Bytes");
         assertThatThrownBy(() -> ScriptedMachine.A.where("a")).hasMessageContaining("a codec gives them");
-        assertThatThrownBy(() -> table.index("i", long.class, value -> value).all().from(new Pair("", 0)))
+        assertThatThrownBy(
+                        () -> table.index("i", long.class, value -> value).all().from(new Pair("", 0)))
                 .hasMessageContaining("not in the order of the table's keys");
         Bytes whole = pairs.encode(new Pair("a\0", 1));
         for (int length = 0; length < whole.length(); length++) {

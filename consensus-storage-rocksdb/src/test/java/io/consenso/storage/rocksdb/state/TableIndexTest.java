@@ -58,13 +58,14 @@ class TableIndexTest {
     }
 
     private ScriptedMachine filled(ScriptedMachine machine) throws IOException {
-        builds.open(machine).run(tables -> Map.of("1", "z", "2", "y", "3", "x")
-                .forEach((key, value) -> tables.put(A, key, value)));
+        builds.open(machine)
+                .run(tables -> Map.of("1", "z", "2", "y", "3", "x").forEach((key, value) -> tables.put(A, key, value)));
         return machine;
     }
 
     private static List<String> keys(ScriptedMachine machine, TableIndex<?, String, String> index) {
-        return read(machine, view -> view.scan(index.all()).map(Map.Entry::getKey).toList());
+        return read(
+                machine, view -> view.scan(index.all()).map(Map.Entry::getKey).toList());
     }
 
     @Test
@@ -150,7 +151,8 @@ class TableIndexTest {
     @Test
     void theIndexOfADroppedTableIsEmptyAndARowOfItMustNotReplaceAnother() throws IOException {
         ScriptedMachine dropping = filled(with(UNIQUE, MigrationStep.drop(2, A)));
-        ScriptedMachine merging = filled(with(BY_VALUE, MigrationStep.fill(2, A, A, (key, value) -> Map.of("", value))));
+        ScriptedMachine merging =
+                filled(with(BY_VALUE, MigrationStep.fill(2, A, A, (key, value) -> Map.of("", value))));
 
         assertThat(advance(dropping, 9)).isFalse();
         dropping.run(tables -> tables.put(A, "9", "x"));
@@ -194,7 +196,8 @@ class TableIndexTest {
         Consumer<Tables> erase = tables -> tables.deleteRange(A.all());
 
         assertThat(digested(put, with(BY_VALUE))).isNotEqualTo(digested(put, without()));
-        assertThat(digested(erase, without())).isNotEqualTo(digested(tables -> tables.deleteRange(A.prefix("k")), without()));
+        assertThat(digested(erase, without()))
+                .isNotEqualTo(digested(tables -> tables.deleteRange(A.prefix("k")), without()));
         assertThat(digested(put.andThen(erase), without())).isNotEqualTo(digested(erase.andThen(put), without()));
     }
 

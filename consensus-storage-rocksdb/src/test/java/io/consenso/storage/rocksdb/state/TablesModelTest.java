@@ -130,7 +130,8 @@ class TablesModelTest {
             }
             views.forEach(old -> compare(old.view(), old.model(), select(old.view())));
             if (random.nextInt(STEPS / 4) == 0) {
-                machine = random.nextInt(3) == 0 ? builds.stream(machine, machine()) : builds.restart(machine, machine());
+                machine =
+                        random.nextInt(3) == 0 ? builds.stream(machine, machine()) : builds.restart(machine, machine());
             }
         }
     }
@@ -224,34 +225,39 @@ class TablesModelTest {
         long rest = random.nextInt(-2, 3);
         Comparator<Map.Entry<Slot, Long>> byKey = Map.Entry.comparingByKey(ORDER);
         Predicate<Map.Entry<Slot, Long>> inQueue = row -> row.getKey().queue().equals(slot.queue());
-        Selection ascending =
-                switch (random.nextInt(tables.version() < 2 ? 7 : 8)) {
-                    case 0 -> new Selection(table.all(), row -> true, byKey);
-                    case 1 -> new Selection(table.where(slot.queue()), inQueue, byKey);
-                    case 2 -> new Selection(
-                            table.where(slot.queue()).above(from).atMost(to),
-                            inQueue.and(row -> row.getKey().place() > from && row.getKey().place() <= to),
-                            byKey);
-                    case 3 -> new Selection(
-                            table.all().from(slot), row -> ORDER.compare(row.getKey(), slot) >= 0, byKey);
-                    case 4 -> new Selection(
-                            table.all().startingWith(slot.queue()),
-                            row -> row.getKey().queue().startsWith(slot.queue()),
-                            byKey);
-                    case 5 -> new Selection(
-                            UNIQUE.all().atLeast(from).below(to),
-                            row -> row.getValue() % 3 != 0 && row.getValue() >= from && row.getValue() < to,
-                            Map.Entry.comparingByValue());
-                    case 6 -> new Selection(
-                            GRADED.where(rest).atLeast(from),
-                            row -> row.getValue() % 3 == rest && row.getKey().place() >= from,
-                            Comparator.<Map.Entry<Slot, Long>>comparingInt(row -> row.getKey().place())
-                                    .thenComparing(byKey));
-                    default -> new Selection(
-                            EVEN.where(rest > 0).until(slot),
-                            row -> (row.getValue() % 2 == 0) == (rest > 0) && ORDER.compare(row.getKey(), slot) < 0,
-                            byKey);
-                };
+        Selection ascending = switch (random.nextInt(tables.version() < 2 ? 7 : 8)) {
+            case 0 -> new Selection(table.all(), row -> true, byKey);
+            case 1 -> new Selection(table.where(slot.queue()), inQueue, byKey);
+            case 2 ->
+                new Selection(
+                        table.where(slot.queue()).above(from).atMost(to),
+                        inQueue.and(row ->
+                                row.getKey().place() > from && row.getKey().place() <= to),
+                        byKey);
+            case 3 -> new Selection(table.all().from(slot), row -> ORDER.compare(row.getKey(), slot) >= 0, byKey);
+            case 4 ->
+                new Selection(
+                        table.all().startingWith(slot.queue()),
+                        row -> row.getKey().queue().startsWith(slot.queue()),
+                        byKey);
+            case 5 ->
+                new Selection(
+                        UNIQUE.all().atLeast(from).below(to),
+                        row -> row.getValue() % 3 != 0 && row.getValue() >= from && row.getValue() < to,
+                        Map.Entry.comparingByValue());
+            case 6 ->
+                new Selection(
+                        GRADED.where(rest).atLeast(from),
+                        row -> row.getValue() % 3 == rest && row.getKey().place() >= from,
+                        Comparator.<Map.Entry<Slot, Long>>comparingInt(
+                                        row -> row.getKey().place())
+                                .thenComparing(byKey));
+            default ->
+                new Selection(
+                        EVEN.where(rest > 0).until(slot),
+                        row -> (row.getValue() % 2 == 0) == (rest > 0) && ORDER.compare(row.getKey(), slot) < 0,
+                        byKey);
+        };
         return random.nextBoolean()
                 ? ascending
                 : new Selection(
