@@ -13,6 +13,7 @@ import io.consenso.Schema;
 import io.consenso.examples.Protocol;
 import io.consenso.storage.rocksdb.state.RocksStateMachine;
 import io.consenso.storage.rocksdb.state.Table;
+import io.consenso.storage.rocksdb.state.TableIndex;
 import io.consenso.storage.rocksdb.state.TableReader;
 import io.consenso.storage.rocksdb.state.TableView;
 import io.consenso.storage.rocksdb.state.Tables;
@@ -73,8 +74,26 @@ class TablesMutantTest {
                     "capture-without-flush",
                     "A capture contains the memtables, because there is no write-ahead log.",
                     "StateDatabase",
-                    "families.handles()",
-                    "List.of(families.findOrCreate(OWN_FAMILY))"));
+                    "(true), families.handles()",
+                    "(true), List.of(families.findOrCreate(OWN_FAMILY))"),
+            mutant(
+                    "gap-hides-later-row",
+                    "A put takes its key out of the gap that scans jump over.",
+                    "FamilyReader",
+                    "row.value == null ? List.of() : split(row.key)",
+                    "List.of()"),
+            mutant(
+                    "rejected-deletion-kept",
+                    "A command that throws deletes no range.",
+                    "IndexedBatch",
+                    "deleted.clear();",
+                    ""),
+            mutant(
+                    "index-keeps-former-entry",
+                    "A put removes the entries of the former value from the indexes.",
+                    "Indexes",
+                    "if (gone != null) {",
+                    "if (false) {"));
 
     private static Mutant mutant(String name, String rule, String file, String original, String replacement) {
         return new Mutant(name, rule, "io/consenso/storage/rocksdb/state/" + file + ".java", original, replacement);
@@ -137,23 +156,35 @@ class TablesMutantTest {
         }
     }
 
-    /** Counts each command in its own row and in a total, and halts if they disagree. Rejects 0 halfway. */
+    /**
+     * Counts each command in its own row and in a total, and halts if these, an index or a table of marks disagree. Rejects 0
+     * halfway.
+     */
     private static final class Sums extends RocksStateMachine<Long, Bytes, Long, Bytes> {
         static final Schema<Long, Bytes, Long, Bytes> SCHEMA = Schema.of(Codec.LONG, Codec.LONG);
         static final Table<Long, Long> COUNTS = Table.of("counts", Codec.LONG, Codec.LONG);
+        static final TableIndex<Long, Long, Long> BY_COUNT = COUNTS.index("by-count", long.class, count -> count);
+        static final Table<Long, Long> MARKS = Table.of("marks", Codec.LONG, Codec.LONG);
         static final long TOTAL = 100;
+        static final int MARK_COUNT = 80;
 
         Sums() {
-            super(SCHEMA, COUNTS);
+            super(SCHEMA, List.of(COUNTS, MARKS), List.of(BY_COUNT));
         }
 
         @Override
         protected Long apply(Long key, Tables tables, CommandContext<Long, Bytes> context) {
             tables.put(COUNTS, key, tables.get(COUNTS, key).orElse(0L) + 1);
+            if (key < 2) {
+                tables.deleteRange(MARKS.all());
+            }
             if (key == 0) {
                 throw new ConsensusException.Rejected("zero");
             }
             tables.put(COUNTS, TOTAL, tables.get(COUNTS, TOTAL).orElse(0L) + 1);
+            if (key == 1) {
+                LongStream.range(0, MARK_COUNT).forEach(mark -> tables.put(MARKS, mark, mark));
+            }
             return total(tables);
         }
 
@@ -170,7 +201,21 @@ class TablesMutantTest {
             if (sum != total) {
                 throw new AssertionError("the rows add up to " + sum + ", but the total is " + total);
             }
+            if (tables.scan(MARKS.all()).count() != (tables.get(COUNTS, 1L).isPresent() ? MARK_COUNT : 0)) {
+                throw new AssertionError("marks are missing");
+            }
+            requireIndexed(tables, sum + total);
             return total;
+        }
+
+        private static void requireIndexed(TableReader tables, long sum) {
+            try {
+                if (tables.scan(BY_COUNT.all()).mapToLong(Map.Entry::getValue).sum() != sum) {
+                    throw new AssertionError("the index lacks rows");
+                }
+            } catch (IllegalStateException e) {
+                throw new AssertionError(e);
+            }
         }
     }
 }
