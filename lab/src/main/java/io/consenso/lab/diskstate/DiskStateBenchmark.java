@@ -33,9 +33,9 @@ import picocli.CommandLine.Option;
         description =
                 "Measures restarts, snapshots, scans and disk space of one replica with a large state in RocksDB.",
         mixinStandardHelpOptions = true,
-        sortOptions = false)
+        sortOptions = false,
+        subcommands = {QueueCase.class, DeletionCase.class, FirstLoadCase.class})
 public final class DiskStateBenchmark implements Callable<Integer> {
-    private static final int ROWS_PER_MIB = (1 << 20) / Rows.ROW_BYTES;
     private static final int REPEATS = 5;
     private static final int IN_FLIGHT = 256;
     private static final long SCAN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -60,6 +60,11 @@ public final class DiskStateBenchmark implements Callable<Integer> {
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new DiskStateBenchmark()).execute(args));
+    }
+
+    /** Returns the directory in which a case keeps its data. */
+    Path parent() {
+        return parent;
     }
 
     @Override
@@ -96,8 +101,8 @@ public final class DiskStateBenchmark implements Callable<Integer> {
         long began = System.nanoTime();
         try (var sole = new SoleReplica(data, port)) {
             CompletableFuture<Long> previous = sole.rows.propose(Rows.put(0));
-            for (; rowCount < size * ROWS_PER_MIB; rowCount += ROWS_PER_MIB) {
-                CompletableFuture<Long> next = sole.rows.propose(Rows.generate(rowCount, ROWS_PER_MIB));
+            for (; rowCount < size * Rows.PER_MIB; rowCount += Rows.PER_MIB) {
+                CompletableFuture<Long> next = sole.rows.propose(Rows.generate(rowCount, Rows.PER_MIB));
                 previous.get();
                 previous = next;
             }
