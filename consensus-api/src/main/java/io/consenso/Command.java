@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
  * @param index the index of the log entry that contains the command, counted from 1; 0 if it is not known yet, which is
  *     the case when a primary executes a request
  * @param ordinal the position of the command within that entry, counted from 0
- * @param timeMillis the time in milliseconds since the epoch, set by the leader; never decreases from one command to
- *     the next. Use it instead of a clock
+ * @param timeMillis the time in milliseconds since the epoch, by the wall clocks of most voters; never decreases
+ *     from one command to the next. Use it instead of a clock
  * @param seed set by the leader and equal on all replicas; see {@link #random()}
  * @param session the session of the replica that proposed the command. A replica keeps its session until the session
  *     expires, see {@link ReplicatedState#sessionExpired}; session ids are never reused. 0 if there is no group

@@ -51,7 +51,12 @@ public final class CommandContext<C, E> {
         effects.schedule(name, atMillis, Schema.encode(schema.commands(), later));
     }
 
-    /** Removes a timer, and returns whether it was set. */
+    /** Sets or renews a timer that is never early; see {@link Effects#scheduleLease}. */
+    public void scheduleLease(String name, long leaseMillis, C later) {
+        effects.scheduleLease(name, leaseMillis, Schema.encode(schema.commands(), later));
+    }
+
+    /** Removes a timer of either kind, and returns whether it was set. */
     public boolean cancel(String name) {
         return effects.cancel(name);
     }

@@ -36,7 +36,23 @@ public interface Effects {
      */
     void schedule(String name, long atMillis, Bytes command);
 
-    /** Removes a timer. Returns false if there is none with this name, for example because it has fired. */
+    /**
+     * Sets a lease timer, and replaces a timer of either kind with the same name. It fires like one of {@link #schedule},
+     * but <b>never earlier</b> than {@code leaseMillis} after the current command was submitted. To renew a lease, set it
+     * again.
+     *
+     * <p>It counts on the monotonic clock of the leader, so no wall clock affects it. Under each new leader, it starts
+     * again with its whole time. So it is late after a fail-over, a restart or a restore. In one entry, lease timers fire
+     * after the others.
+     *
+     * @throws ConsensusException.Rejected if the group has not reached version 4 of the library
+     * @throws UnsupportedOperationException by default; a class that wraps the effects must forward this method
+     */
+    default void scheduleLease(String name, long leaseMillis, Bytes command) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement scheduleLease");
+    }
+
+    /** Removes a timer of either kind. Returns false if there is none with this name, for example because it has fired. */
     boolean cancel(String name);
 
     /**

@@ -89,6 +89,11 @@ public abstract class TypedStateMachine<C, Q, R, E> implements StateMachine, Eff
         }
 
         @Override
+        public void scheduleLease(String name, long leaseMillis, Bytes command) {
+            warn();
+        }
+
+        @Override
         public boolean cancel(String name) {
             return false;
         }

@@ -51,6 +51,7 @@ class PackageLineTest {
                     "snapshot",
                     "feed",
                     "digest",
+                    "time",
                     "apply",
                     "member",
                     "repair",

@@ -50,6 +50,7 @@ final class HostedMachine implements StateMachine, AutoCloseable {
     private List<Timer> timers = new ArrayList<>();
 
     private long index;
+    private long nowMillis;
 
     private record Timer(String name, long atMillis, Bytes command) {}
 
@@ -68,6 +69,7 @@ final class HostedMachine implements StateMachine, AutoCloseable {
     @Override
     public Bytes apply(Command command) {
         index = command.index();
+        nowMillis = command.timeMillis();
         List<Bytes> results = new ArrayList<>(List.of(step(() -> machine.apply(command))));
         for (int fired = 0; fired < TIMERS_PER_COMMAND_MAX; fired++) {
             Optional<Timer> due = timers.stream()
@@ -95,6 +97,7 @@ final class HostedMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void sessionExpired(long session, long timeMillis) {
+        nowMillis = timeMillis;
         step(() -> {
             machine.sessionExpired(session, timeMillis);
             return Bytes.EMPTY;
@@ -226,6 +229,12 @@ final class HostedMachine implements StateMachine, AutoCloseable {
             cancel(name);
             timers.add(new Timer(name, atMillis, command));
             effects.add(Bytes.concat(List.of(Bytes.ofUtf8(" timer " + name + " " + atMillis + " "), command)));
+        }
+
+        @Override
+        public void scheduleLease(String name, long leaseMillis, Bytes command) {
+            effects.add(Bytes.ofUtf8(" lease"));
+            schedule(name, nowMillis + Math.min(Math.max(0, leaseMillis), Long.MAX_VALUE - nowMillis), command);
         }
 
         @Override

@@ -4,6 +4,7 @@ package io.consenso.testkit.machine;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ConsensusException;
 import io.consenso.DecidingStateMachine;
 import io.consenso.DiskState;
 import io.consenso.EffectSource;
@@ -138,6 +139,12 @@ public abstract class FeaturedRegisters {
             // Some are in the past, and many have equal times.
             long at = (command.timeMillis() + (1L << random.nextInt(DELAY_MILLIS_BITS))) / 100 * 100;
             effects.schedule(name, at, command.payload());
+        } else if (drawn == 3) {
+            try {
+                effects.scheduleLease(name, 1L << random.nextInt(DELAY_MILLIS_BITS), command.payload());
+            } catch (ConsensusException.Rejected olderLibrary) {
+                effects.emit(Bytes.ofUtf8("no lease"));
+            }
         }
     }
 

@@ -125,7 +125,8 @@ public final class StateMachineDriver<C, Q, R, E> implements AutoCloseable {
     }
 
     /**
-     * Moves the clock forward by whole milliseconds. Each timer on the way fires at exactly its time.
+     * Moves the clock forward by whole milliseconds. Each timer on the way fires at exactly its time. That includes
+     * lease timers, which start again at each {@link #restart} and {@link #upgrade}.
      *
      * @throws IllegalArgumentException if the time is negative
      */

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the locks of a {@link ConsensoLockProvider}. Give each replica of the group a new one.
  *
- * <p>Locks end by {@linkplain Command#timeMillis log time}, which is the wall clock of the leader. If that clock jumps
- * ahead, or a member with a clock that is ahead becomes the leader, locks end early by the difference. If it goes back,
- * log time stands still and no lock ends by time until the clock has caught up.
+ * <p>Locks end by {@linkplain Command#timeMillis log time}, which follows the wall clocks of most voters.
+ * If they jump ahead, locks end early by the difference. If they go back, log time stands still and no lock ends by time
+ * until they have caught up.
  *
  * <p>A group holds at most 100,000 locks at once. It forgets a lock with the first command a minute after its end.
  */

@@ -16,8 +16,8 @@ final class TimerMutants {
                         "duty-not-listed",
                         "The loop runs for each duty when it is due, also while the group sleeps.",
                         "Operations",
-                        "List.of(current, transfer,",
-                        "List.of(current,",
+                        "current, transfer, changes,",
+                        "current, changes,",
                         "ReplicaSleepTest#aPreferredLeaderGetsItsTurnWhileTheGroupSleeps"),
                 mutant(
                         "stop-not-told",

@@ -102,7 +102,7 @@ final class Applier {
                 : ReplyGate.open(requests);
         answers = new Answers(requests, gate, wake);
         effects = features.effects();
-        calls = new MachineCalls(context, replication, outcomes, effects);
+        calls = new MachineCalls(context, replication, features);
         disk = machine.feature(DiskState.class).orElse(null);
         migrations = features.migrations();
         preparation = replication.newPreparation(sessions, context.options());
@@ -158,7 +158,7 @@ final class Applier {
         isCheck = batch.isCheck();
         isReplayedCheck = isCheck && outcomes.replay().covers(entry.index(), batch.timeMillis());
         if (effects != null) {
-            effects.beginEntry(entry.index());
+            effects.beginEntry(entry.index(), batch.lease());
         }
         if (batch.version().isPresent()) {
             applyVersionAndIdentity(batch, entry);
@@ -219,11 +219,6 @@ final class Applier {
     /** Returns whether that check is from before the start, when the others may have run another build. */
     boolean isReplayedCheck() {
         return isReplayedCheck;
-    }
-
-    /** Returns when the next timer is due by the wall clock: {@link Long#MAX_VALUE} if there is none. */
-    long timerDueMillis() {
-        return calls.timerDueMillis(sessions.timeMillis());
     }
 
     private boolean isClosing(OpenSession request) {
@@ -296,6 +291,9 @@ final class Applier {
         SupportedVersion.require(to, supported);
         Version before = version;
         version = before.union(to);
+        if (effects != null) {
+            effects.follow(version);
+        }
         if (version.library() > before.library()) {
             LOG.info(
                     "{}: the group has version {} of the library from entry {} on",

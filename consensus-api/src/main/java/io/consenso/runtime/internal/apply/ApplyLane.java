@@ -25,6 +25,7 @@ import io.consenso.runtime.internal.request.Sessions;
 import io.consenso.runtime.internal.snapshot.IntactSnapshots;
 import io.consenso.runtime.internal.snapshot.LastSnapshot;
 import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
+import io.consenso.runtime.internal.time.GroupTime;
 import io.consenso.runtime.internal.wire.PreparedEntry;
 import io.consenso.runtime.internal.wire.Work;
 import io.consenso.runtime.proto.MigrationPart;
@@ -60,7 +61,7 @@ public final class ApplyLane {
     private final LeaderWork leaderWork;
     private final StateFeatures features;
     private final Trust trust;
-    private final TimerAlarm alarm;
+    private final GroupTime time;
     private final SnapshotTrigger trigger;
     private final LogTail tail;
     private final LocalRequests requests;
@@ -119,11 +120,11 @@ public final class ApplyLane {
         ReplicatedState machine = replication.state();
         host = context.node().host();
         lane = context.host().lane(context.name() + "-apply");
-        alarm = new TimerAlarm(host, lane, events::wake);
+        time = GroupTime.of(context, lane, events::wake);
         Replay replay = new Replay(tail.lastIndex(), host.wallMillis(), events::hasCaughtUp);
         Outcomes outcomes = new Outcomes(context, replay, events::mismatchChanged);
         trust = outcomes.trust();
-        features = new StateFeatures(context, replication, outcomes, alarm, new FromCheck());
+        features = new StateFeatures(context, replication, outcomes, time, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
@@ -162,8 +163,12 @@ public final class ApplyLane {
     /** Watches the timers of a restored snapshot. Call it when the loop can run. */
     public void start() {
         if (features.effects() != null) {
-            lane.execute(() -> alarm.set(applier.timerDueMillis()));
+            lane.execute(this::publishTime);
         }
+    }
+
+    private void publishTime() {
+        time.publish(sessions.timeMillis());
     }
 
     public StateFeatures features() {
@@ -403,7 +408,7 @@ public final class ApplyLane {
             }
             features.outcomes().lookAhead(position.index(), tail);
             features.publish(position.index());
-            alarm.set(applier.timerDueMillis());
+            publishTime();
             serveGranted();
             executeIfDue();
             capture.captureIfDue();
@@ -486,7 +491,7 @@ public final class ApplyLane {
             events.copied(position.index());
             applier.answerFromRestored();
             replyExpiry.arm();
-            alarm.set(applier.timerDueMillis());
+            publishTime();
         }
 
         @Override

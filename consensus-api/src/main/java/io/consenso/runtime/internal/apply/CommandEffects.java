@@ -5,8 +5,13 @@ package io.consenso.runtime.internal.apply;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
+import io.consenso.Version;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
+import io.consenso.runtime.internal.time.Timer;
+import io.consenso.runtime.internal.time.Timers;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
 import java.util.ArrayDeque;
@@ -25,20 +30,22 @@ final class CommandEffects implements Effects {
     private final Style style;
     private final Feed feed;
     private final Outcomes outcomes;
-    private final Timers timers = new Timers();
+    private final Timers timers;
+    private Version version = Version.FIRST;
 
     // Of the current entry.
     private long index;
     private int eventCount;
-    private long timersBefore;
 
     // Of the current call.
     private @Nullable Thread caller;
     private final List<Bytes> events = new ArrayList<>();
     private long eventBytes;
+    private boolean hasLease;
     private final ArrayDeque<Runnable> undo = new ArrayDeque<>();
 
-    CommandEffects(Style style, Feed feed, Outcomes outcomes) {
+    CommandEffects(Style style, Feed feed, Outcomes outcomes, Timers timers) {
+        this.timers = timers;
         this.style = style;
         this.feed = feed;
         this.outcomes = outcomes;
@@ -48,19 +55,15 @@ final class CommandEffects implements Effects {
         return feed;
     }
 
-    void beginEntry(long entryIndex) {
+    /** Sets the version of the group at the applied position. */
+    void follow(Version group) {
+        version = group;
+    }
+
+    void beginEntry(long entryIndex, @Nullable LeaseStamp lease) {
         index = entryIndex;
         eventCount = 0;
-        timersBefore = timers.nextNumber();
-    }
-
-    /** Removes and returns the next timer that fires in this entry. One that the entry has set waits for the next. */
-    Timers.@Nullable Timer pollDue(long timeMillis) {
-        return timers.pollDue(timeMillis, timersBefore);
-    }
-
-    long firstTimerMillis() {
-        return timers.firstMillis();
+        timers.beginEntry(lease);
     }
 
     /** Allows effects on this thread until {@link #end}. */
@@ -78,6 +81,10 @@ final class CommandEffects implements Effects {
             feed.add(index, eventCount, events);
             eventCount += events.size();
         }
+        if (hasReturned && hasLease) {
+            timers.leaseBegan();
+        }
+        hasLease = false;
         events.clear();
         eventBytes = 0;
         undo.clear();
@@ -99,13 +106,31 @@ final class CommandEffects implements Effects {
 
     @Override
     public void schedule(String name, long atMillis, Bytes command) {
+        requireTimers();
+        String stored = Timers.storedName(name);
+        put(stored, timers.create(stored, atMillis, command));
+        outcomes.calls().timerSet(stored, atMillis, command);
+    }
+
+    @Override
+    public void scheduleLease(String name, long leaseMillis, Bytes command) {
+        requireTimers();
+        if (!Format.LEASE_TIMERS.isPartOf(version)) {
+            throw new ConsensusException.Rejected(
+                    "a lease timer needs version 4 of the library, but the group has version " + version.library()
+                            + "; start all members with this build, and set no lower libraryVersion");
+        }
+        String stored = Timers.storedName(name);
+        put(stored, timers.createLease(stored, leaseMillis, command));
+        hasLease = true;
+        outcomes.calls().leaseSet(stored, leaseMillis, command);
+    }
+
+    private void requireTimers() {
         requireCall();
         if (style != Style.ACTIVE) {
             throw new UnsupportedOperationException("only a StateMachine can set timers");
         }
-        String stored = Timers.storedName(name);
-        put(stored, timers.create(stored, atMillis, command));
-        outcomes.calls().timerSet(stored, atMillis, command);
     }
 
     @Override
@@ -117,8 +142,8 @@ final class CommandEffects implements Effects {
         return wasSet;
     }
 
-    private boolean put(String name, Timers.@Nullable Timer timer) {
-        Timers.Timer former = timers.put(name, timer);
+    private boolean put(String name, @Nullable Timer timer) {
+        Timer former = timers.put(name, timer);
         undo.push(() -> timers.put(name, former));
         return former != null;
     }
@@ -148,11 +173,12 @@ final class CommandEffects implements Effects {
     }
 
     void capture(SnapshotHeader.Builder header) {
-        header.addAllTimers(timers.capture()).setFeed(feed.capture());
+        timers.capture(header);
+        header.setFeed(feed.capture());
     }
 
     void restore(SnapshotHeader header, long snapshotIndex) {
-        timers.restore(header.getTimersList());
+        timers.restore(header);
         feed.restore(header.hasFeed() ? Optional.of(header.getFeed()) : Optional.empty(), snapshotIndex);
     }
 }

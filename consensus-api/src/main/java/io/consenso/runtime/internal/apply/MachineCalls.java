@@ -10,6 +10,8 @@ import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.Admission;
 import io.consenso.runtime.internal.request.Reply;
+import io.consenso.runtime.internal.time.GroupTime;
+import io.consenso.runtime.internal.time.Timer;
 import io.consenso.spi.Entry;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,43 +20,38 @@ import org.slf4j.Logger;
 /** Makes the calls that change the state, and records their outcomes in the effects and the digest. Apply lane only. */
 final class MachineCalls {
     private static final Logger LOG = ForeignText.logger(MachineCalls.class);
-    private static final int TIMERS_PER_ENTRY_MAX = 1_000;
 
     private final ReplicaContext context;
     private final ReplicationStyle replication;
     private final Outcomes outcomes;
     private final @Nullable CommandEffects effects;
+    private final GroupTime time;
     private final boolean hasAdmission;
     private boolean hasRejected;
     private boolean hasUnreadableLog;
 
-    MachineCalls(
-            ReplicaContext context, ReplicationStyle replication, Outcomes outcomes, @Nullable CommandEffects effects) {
+    MachineCalls(ReplicaContext context, ReplicationStyle replication, StateFeatures features) {
         this.context = context;
         this.replication = replication;
-        this.outcomes = outcomes;
-        this.effects = effects;
+        outcomes = features.outcomes();
+        effects = features.effects();
+        time = features.time();
         hasAdmission = replication.newAdmission(context.name()).isPresent();
     }
 
     /** Applies the commands of the timers that are due. Returns their number. */
     int fireTimers(Entry entry, long timeMillis, long seed) {
         int fired = 0;
-        for (; effects != null && fired < TIMERS_PER_ENTRY_MAX; fired++) {
-            Timers.Timer timer = effects.pollDue(timeMillis);
+        while (effects != null) {
+            Timer timer = time.timers().pollDue(timeMillis);
             if (timer == null) {
                 break;
             }
-            apply(new Command(entry.index(), fired, timeMillis, seed, 0, timer.command()), Bytes.EMPTY);
+            Command command = new Command(entry.index(), fired++, timeMillis, seed, 0, timer.command());
+            Reply reply = call(command, Bytes.EMPTY, timer);
+            outcomes.calls().end(command.payload(), reply);
         }
         return fired;
-    }
-
-    /** Returns when the next timer is due by the wall clock: {@link Long#MAX_VALUE} if there is none. */
-    long timerDueMillis(long logMillis) {
-        long first = effects == null ? Long.MAX_VALUE : effects.firstTimerMillis();
-        // The clock of an earlier leader may have been ahead.
-        return first <= logMillis ? Long.MIN_VALUE : first;
     }
 
     /**
@@ -62,10 +59,9 @@ final class MachineCalls {
      * replicas would halt at this entry again after each restart.
      */
     Reply apply(Command command, Bytes companion) {
-        Reply reply = call(command, companion);
+        Reply reply = call(command, companion, null);
         outcomes.calls().end(command.payload(), reply);
-        // Timers have no session, and are not checked before they enter the log.
-        if (reply.isRejection() && command.session() != 0 && reply.bytes().equals(Admission.REFUSAL)) {
+        if (reply.isRejection() && reply.bytes().equals(Admission.REFUSAL)) {
             hasUnreadableLog |= outcomes.replay().covers(command.index(), command.timeMillis());
             if (hasAdmission) {
                 outcomes.undecodable(command);
@@ -78,7 +74,7 @@ final class MachineCalls {
         return hasUnreadableLog;
     }
 
-    private Reply call(Command command, Bytes companion) {
+    private Reply call(Command command, Bytes companion, @Nullable Timer timer) {
         beginEffects();
         try {
             Bytes reply = Objects.requireNonNull(replication.apply(command, companion), "the reply is null");
@@ -86,8 +82,10 @@ final class MachineCalls {
             return Reply.of(reply);
         } catch (Exception e) {
             endEffects(false);
-            // A Rejected is the state machine's normal way to refuse.
-            if (!hasRejected && !(e instanceof ConsensusException.Rejected)) {
+            if (timer != null) {
+                time.failures().add(timer, command.index(), e);
+            } else if (!hasRejected && !(e instanceof ConsensusException.Rejected)) {
+                // A Rejected is the state machine's normal way to refuse.
                 hasRejected = true;
                 LOG.warn(
                         "{}: the state machine threw at entry {}; later exceptions are reported only to callers",

@@ -11,12 +11,13 @@ import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.digest.RunningDigest;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.time.GroupTime;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the parts that follow the applied position: digests, checks, views, the feed, migrations and the alarm for
- * timers. Apply lane only, unless a method is public.
+ * Holds the parts that follow the applied position: digests, checks, views, the feed, migrations and the time.
+ * Apply lane only, unless a method is public.
  */
 public final class StateFeatures {
     private final Outcomes outcomes;
@@ -24,7 +25,7 @@ public final class StateFeatures {
     private final Optional<Views> views;
     private final boolean isAny;
     private final StateCheck check;
-    private final TimerAlarm alarm;
+    private final GroupTime time;
     private final Migrations migrations;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
@@ -32,20 +33,22 @@ public final class StateFeatures {
             ReplicaContext context,
             ReplicationStyle replication,
             Outcomes outcomes,
-            TimerAlarm alarm,
+            GroupTime time,
             StateCheck.Events events) {
         this.outcomes = outcomes;
         ReplicatedState state = replication.state();
         Optional<EffectSource> source = state.feature(EffectSource.class);
         effects = source.isEmpty()
                 ? null
-                : attach(source.get(), new CommandEffects(replication.style(), new Feed(context), outcomes));
+                : attach(
+                        source.get(),
+                        new CommandEffects(replication.style(), new Feed(context), outcomes, time.timers()));
         views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
         isAny = source.isPresent()
                 || views.isPresent()
                 || state.feature(DiskState.class).isPresent();
         check = new StateCheck(context, state, views, events);
-        this.alarm = alarm;
+        this.time = time;
         try {
             migrations = new Migrations(context, replication, outcomes, effects);
         } catch (Throwable t) {
@@ -82,6 +85,10 @@ public final class StateFeatures {
         return migrations;
     }
 
+    public GroupTime time() {
+        return time;
+    }
+
     /** Returns the change feed, if the state machine has effects. */
     public Optional<Feed> feed() {
         return effects == null ? Optional.empty() : Optional.of(effects.feed());
@@ -98,7 +105,7 @@ public final class StateFeatures {
 
     /** Returns whether a timer would fire in an entry with the current time. */
     public boolean isTimerDue() {
-        return alarm.isDue();
+        return time.alarm().isDue();
     }
 
     @Nullable
@@ -133,7 +140,7 @@ public final class StateFeatures {
 
     void stop(ConsensusException.Halted reason) {
         check.cancel();
-        alarm.set(Long.MAX_VALUE);
+        time.stop();
         outdateViews();
         feed().ifPresent(feed -> feed.stop(reason));
     }

@@ -14,6 +14,8 @@ public interface CallDigest {
 
     void timerSet(String name, long atMillis, Bytes command);
 
+    void leaseSet(String name, long leaseMillis, Bytes command);
+
     void timerCancelled(String name, boolean wasSet);
 
     /** Adds a write. The value is null if the row is deleted. */

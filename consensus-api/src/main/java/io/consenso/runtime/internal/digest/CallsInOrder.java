@@ -3,6 +3,7 @@
 package io.consenso.runtime.internal.digest;
 
 import io.consenso.Bytes;
+import io.consenso.engine.InvariantViolation;
 import io.consenso.runtime.internal.request.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,11 @@ final class CallsInOrder implements CallDigest {
         digest.add(name.hashCode());
         digest.add(atMillis);
         digest.add(command);
+    }
+
+    @Override
+    public void leaseSet(String name, long leaseMillis, Bytes command) {
+        throw new InvariantViolation("a lease timer below version 4 of the library");
     }
 
     @Override

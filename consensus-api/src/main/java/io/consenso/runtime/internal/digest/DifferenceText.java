@@ -77,6 +77,7 @@ final class DifferenceText {
             case TIMER ->
                 "the timer " + name
                         + (value == null ? "" : " at " + effect.key().toLong()) + shown;
+            case LEASE -> "the lease timer " + name + " of " + effect.key().toLong() + " ms" + shown;
             case ROW -> "the row " + show(effect.key()) + " of " + name + shown;
             case CHANGES -> "a value for Effects.digest";
         };

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param place a hash of what the effect changes; it replaces earlier effects of the call with this place
  * @param hash a hash of the place and the value
  * @param name that of the table or the timer
- * @param key that of the row, or the time of the timer
+ * @param key that of the row, the time of the timer, or the length of the lease
  * @param value null if the row or the timer is removed
  */
 record Effect(
@@ -26,6 +26,7 @@ record Effect(
     enum Kind {
         EVENT,
         TIMER,
+        LEASE,
         ROW,
         CHANGES
     }
@@ -36,6 +37,12 @@ record Effect(
 
     static Effect timer(String name, long atMillis, @Nullable Bytes command) {
         return of(Kind.TIMER, Hashes.add(2, Bytes.ofUtf8(name)), name, Bytes.ofLong(atMillis), command);
+    }
+
+    /** Has the place of a timer with the same name, but another hash. */
+    static Effect lease(String name, long leaseMillis, Bytes command) {
+        Effect timer = timer(name, leaseMillis, command);
+        return new Effect(Kind.LEASE, timer.place(), Hashes.add(timer.hash(), 5), name, timer.key(), command);
     }
 
     static Effect row(String table, Bytes key, @Nullable Bytes value) {

@@ -69,6 +69,11 @@ final class OutcomeRecorder implements CallDigest {
     }
 
     @Override
+    public void leaseSet(String name, long leaseMillis, Bytes command) {
+        add(Effect.lease(name, leaseMillis, command));
+    }
+
+    @Override
     public void timerCancelled(String name, boolean wasSet) {
         if (wasSet) {
             add(Effect.timer(name, 0, null));

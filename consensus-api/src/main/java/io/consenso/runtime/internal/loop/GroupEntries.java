@@ -25,7 +25,6 @@ import java.util.Optional;
  * timers, checks of the state, the parts of a migration, and empty ones for a peer that repairs its log. Loop lane only.
  */
 final class GroupEntries implements Duty {
-    private final ReplicaContext context;
     private final GroupSetup<?> setup;
     private final LogTail tail;
     private final ApplyLane apply;
@@ -48,7 +47,6 @@ final class GroupEntries implements Duty {
             ApplyLane apply,
             Ordering ordering,
             SnapshotSupplier supplier) {
-        this.context = context;
         this.setup = setup;
         this.tail = tail;
         this.apply = apply;
@@ -92,8 +90,7 @@ final class GroupEntries implements Duty {
             Version version = raised.orElse(apply.version());
             Optional<GroupIdentity> logged = identity.next(apply.identity(), version);
             if (raised.isPresent() || logged.isPresent()) {
-                long time = context.host().wallMillis();
-                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, time));
+                ordering.propose(engine, EntryCodec.encode(setup.style(), version, logged, ordering.stamp()));
             }
         }
         if (knowsVersion()) {
@@ -113,13 +110,17 @@ final class GroupEntries implements Duty {
         if (isCheckWanted && !ordering.isHeld()) {
             isCheckWanted = false;
             ordering.proposeTick(engine, true);
-        } else if (apply.appliedIndex() >= tail.lastIndex() && apply.features().isTimerDue() && !ordering.isHeld()) {
+        } else if (apply.appliedIndex() >= tail.lastIndex() && isTickDue() && !ordering.isHeld()) {
             ordering.proposeTick(engine, false);
         }
         for (long i = supplier.takeMissingEntries(tail.lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
         }
         migration.afterCommands();
+    }
+
+    private boolean isTickDue() {
+        return apply.features().isTimerDue() || ordering.owesLeaseStamp();
     }
 
     /** Call it before each full run. */
@@ -131,7 +132,7 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
-        if (progress.role() == Role.LEADER && versions.awaitsReplay()) {
+        if (progress.role() == Role.LEADER && (versions.awaitsReplay() || ordering.owesLeaseStamp())) {
             return State.BUSY;
         } else if (migration.isActive()) {
             return State.WATCHING;

@@ -30,6 +30,7 @@ import io.consenso.runtime.internal.pace.Pacing;
 import io.consenso.runtime.internal.repair.SnapshotDemand;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
+import io.consenso.runtime.internal.time.ClockRounds;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.runtime.internal.wire.Headers;
 import io.consenso.runtime.proto.Succession;
@@ -57,6 +58,7 @@ final class Operations {
     private final GroupFormation formation;
     private final Invitations invitations;
     private final GroupEntries groupEntries;
+    private final ClockRounds clocks;
     private final MembershipRequests changes;
     private final StorageNaming naming;
     private final ReplacementWishes wishes;
@@ -84,6 +86,7 @@ final class Operations {
             Pacing pacing,
             CurrentEngine<?> current,
             GroupEntries groupEntries,
+            ClockRounds clocks,
             ShortPath shortPath) {
         this.context = context;
         this.lane = lane;
@@ -96,6 +99,7 @@ final class Operations {
         this.formation = formation;
         invitations = formation.invitations();
         this.groupEntries = groupEntries;
+        this.clocks = clocks;
         EngineFactory<?> protocol = setup.engine();
         changes =
                 new MembershipRequests(context, stored, invitations, protocol, groupEntries.versions(), apply::version);
@@ -110,8 +114,8 @@ final class Operations {
                 new SuccessorSearch(context.self(), protocol, log, frames, fetches, refusals, current, space, transfer);
         commits = new CommitWatch(context.name(), log.tail(), setup.timeoutNanos(), pacing, search);
         Duty seal = groupEntries.idleSeal();
-        List<Duty> all =
-                List.of(current, transfer, changes, naming, invitations, groupEntries, seal, space, demand, catchUp);
+        List<Duty> all = List.of(
+                current, transfer, changes, naming, invitations, groupEntries, seal, space, demand, catchUp, clocks);
         duties = new Duties(setup.kind(), log.tail(), requests, apply.features(), all);
     }
 
@@ -162,6 +166,10 @@ final class Operations {
         return duties;
     }
 
+    ClockRounds clocks() {
+        return clocks;
+    }
+
     DiskSpace space() {
         return space;
     }
@@ -181,6 +189,7 @@ final class Operations {
     /** Records an accepted frame. */
     void heard(PeerId peer, Envelope envelope) {
         groupEntries.versions().heard(peer, envelope.version());
+        clocks.heard(peer, envelope.version());
         transfer.heard(peer);
         redundancy.heard(peer, envelope);
         if (envelope.kind() == Envelope.Kind.ENGINE) {
@@ -214,6 +223,7 @@ final class Operations {
 
     void disconnected(PeerId peer) {
         groupEntries.versions().disconnected(peer);
+        clocks.disconnected(peer);
         space.disconnected(peer);
         redundancy.disconnected(peer);
     }

@@ -19,6 +19,8 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.OwnSession;
 import io.consenso.runtime.internal.request.Proposals;
 import io.consenso.runtime.internal.request.Sessions;
+import io.consenso.runtime.internal.time.ClockRounds;
+import io.consenso.runtime.internal.time.LeaseStamps;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Work;
@@ -40,7 +42,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>An entry takes all waiting commands up to {@code batchBytesMax}, and a larger command gets its own entry. While
  * forwarded commands wait, the leader's own commands take at most half of an entry. The leader encodes the entry once,
- * with its wall-clock time and a random seed, and uses the same bytes for the log and for each message.
+ * with the time of the group and a random seed, and uses the same bytes for the log and for each message.
  *
  * <p>New commands wait while two entries with commands are uncommitted, or while {@code unsyncedBytesMax} bytes wait
  * for the leader's disk.
@@ -62,6 +64,8 @@ public final class Ordering {
     private final EntryMaker entries;
     private final EntryMaker.Queue queue = this::collect;
     private final RandomGenerator random;
+    private final ClockRounds clocks;
+    private final LeaseStamps leases;
     private final ArrayDeque<Queued> forwarded = new ArrayDeque<>();
     private final MemoryBudget.Account memberMemory;
     private final LongQueue inFlight = new LongQueue();
@@ -104,7 +108,9 @@ public final class Ordering {
             LoopLane lane,
             LocalRequests requests,
             ApplyLane apply,
-            LogMemory memory) {
+            LogMemory memory,
+            ClockRounds clocks) {
+        this.clocks = clocks;
         this.setup = setup;
         this.apply = apply;
         seals = apply.features().outcomes().seals();
@@ -117,6 +123,7 @@ public final class Ordering {
                 .newEntryMaker((atIndex, work, whenExecuted) -> apply.execute(
                         atIndex, work, prepared -> lane.submit(Reason.ROUTINE, () -> whenExecuted.accept(prepared))));
         random = context.host().random();
+        leases = new LeaseStamps(apply.features().time(), random);
         memberMemory = context.node().budget().open(MemoryBudget.Use.FORWARDED);
     }
 
@@ -259,14 +266,19 @@ public final class Ordering {
 
     /** Proposes an entry that has only the time, and may ask for a check of the state. */
     void proposeTick(Engine<?> engine, boolean isCheck) {
-        propose(engine, EntryCodec.encodeTick(setup.style(), stamp(), random.nextLong(), isCheck));
+        propose(engine, EntryCodec.encodeTick(setup.style(), stamp(), random.nextLong(), isCheck, leases.next()));
+    }
+
+    /** Returns whether the lease timers wait for an entry of this leader. */
+    boolean owesLeaseStamp() {
+        return leases.isAwaited();
     }
 
     /** Proposes the outcomes that no entry has sealed, and returns whether there are any. The whole log must be applied. */
     boolean proposeSeal(Engine<?> engine, boolean sealsSnapshot) {
         Bytes seal = seals.takeRest(apply.appliedIndex(), sealsSnapshot);
         if (!seal.isEmpty()) {
-            propose(engine, EntryCodec.encodeSeal(setup.style(), random.nextLong(), seal));
+            propose(engine, EntryCodec.encodeSeal(setup.style(), random.nextLong(), seal, leases.next()));
         }
         return !seal.isEmpty();
     }
@@ -302,8 +314,9 @@ public final class Ordering {
         propose(engine, Bytes.concat(List.of(payload, seals.take(apply.appliedIndex()))));
     }
 
-    private long stamp() {
-        lastMillis = Math.max(lastMillis, context.host().wallMillis());
+    /** Returns the time for an entry of this run. */
+    long stamp() {
+        lastMillis = Math.max(lastMillis, clocks.millis());
         return lastMillis;
     }
 
@@ -350,6 +363,7 @@ public final class Ordering {
         unaccepted.clear();
         received.clear();
         entries.reset();
+        leases.leaderChanged();
     }
 
     private boolean hasOwn() {
@@ -380,7 +394,8 @@ public final class Ordering {
         }
         return blocks.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex())));
+                : Optional.of(
+                        new Work(stamp(), random.nextLong(), blocks, seals.take(apply.appliedIndex()), leases.next()));
     }
 
     /**

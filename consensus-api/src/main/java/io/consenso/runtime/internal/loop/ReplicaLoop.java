@@ -6,6 +6,7 @@ import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.SnapshotMeta;
+import io.consenso.Version;
 import io.consenso.engine.Engine;
 import io.consenso.engine.EngineFactory;
 import io.consenso.engine.Progress;
@@ -31,6 +32,7 @@ import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
 import io.consenso.runtime.internal.snapshot.SnapshotTransfer;
 import io.consenso.runtime.internal.snapshot.Snapshots;
+import io.consenso.runtime.internal.time.ClockRounds;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.Sender;
 import io.consenso.spi.Host;
@@ -65,6 +67,7 @@ public final class ReplicaLoop<M> {
     private final ApplyLane apply;
     private final Sender sender;
     private final CurrentEngine<M> current;
+    private final ClockRounds clocks;
     private final Ordering ordering;
     private final IdleSeal idleSeal;
     private final Forwarder forwarder;
@@ -118,7 +121,8 @@ public final class ReplicaLoop<M> {
         Runnable wake = () -> lane.wake(Reason.DUTY, Place.APART);
         memory = new LogMemory(budget, tail, wake);
         readAhead = new ReadAhead(tail, context.host().lane(context.name() + "-read"), budget, wake);
-        ordering = new Ordering(context, setup, lane, requests, apply, memory);
+        clocks = new ClockRounds(context, setup, sender, apply.features().time(), new ClockFacts());
+        ordering = new Ordering(context, setup, lane, requests, apply, memory, clocks);
         demand = new SnapshotDemand(context.host(), apply, snapshots.store(), tail, wake);
         SnapshotSupplier supplier = new SnapshotSupplier(context, setup, frames, log, apply, demand);
         GroupFormation formation = new GroupFormation(context, setup, log.stored(), frames);
@@ -144,6 +148,7 @@ public final class ReplicaLoop<M> {
                 pacing,
                 current,
                 groupEntries,
+                clocks,
                 shortPath);
         duties = operations.duties();
         end = newEnd(fetches, formation);
@@ -253,6 +258,7 @@ public final class ReplicaLoop<M> {
         Engine<M> engine = current.get();
         Progress progress = current.progress();
         boolean isSteady = shortPath.isSteady();
+        clocks.follow(progress, now);
         if (mayPropose(progress)) {
             if (isSteady) {
                 ordering.proposeCommands(engine, progress.commitIndex(), now);
@@ -272,6 +278,7 @@ public final class ReplicaLoop<M> {
     /** Returns whether this replica leads and may propose. A leader that hands over keeps commands in its queue. */
     private boolean mayPropose(Progress progress) {
         return mayAppend(progress)
+                && clocks.isChecked()
                 && (shortPath.isSteady() || operations.space().allowsCommands());
     }
 
@@ -499,5 +506,22 @@ public final class ReplicaLoop<M> {
     /** Returns what receives the frames of the members, and counts dropped frames. */
     public FrameRouter<M> router() {
         return router;
+    }
+
+    private final class ClockFacts implements ClockRounds.Facts {
+        @Override
+        public boolean isAsleep() {
+            return pacing.isAsleep();
+        }
+
+        @Override
+        public boolean knowsLogTime() {
+            return groupEntries.knowsVersion();
+        }
+
+        @Override
+        public Version groupVersion() {
+            return apply.version();
+        }
     }
 }

@@ -80,6 +80,7 @@ final class RuntimeFrames {
                 }
             }
             case SUCCESSION -> operations.onSuccession(from, peers.counts(from, envelope.storageId()), content);
+            case CLOCK -> operations.clocks().receive(from, content, nowNanos);
             case WAKE -> formation.removals().tellIfRemoved(from, progress);
             case REMOVED -> formation.removals().onRemoved(from, logEnd(content).getIndex());
         }

@@ -161,7 +161,9 @@ final class Sleep {
 
     /** Wakes up for a frame, unless the frame is about sleep or the peer sent it before its answer. */
     void onFrame(PeerId from, Envelope.Kind kind, Progress progress, long nowNanos) {
-        silent.remove(from);
+        if (kind != Envelope.Kind.CLOCK) {
+            silent.remove(from);
+        }
         boolean isFromLeader = leader.isPresent() && leader.get().equals(from);
         if (isFromLeader && kind == Envelope.Kind.ENGINE) {
             heardLeader(nowNanos);
@@ -182,7 +184,7 @@ final class Sleep {
 
     private boolean wakes(PeerId from, Envelope.Kind kind, Progress progress) {
         return switch (kind) {
-            case SLEEP, ASLEEP, REMOVED, DIGESTS -> false;
+            case SLEEP, ASLEEP, REMOVED, DIGESTS, CLOCK -> false;
             // The sender may be a candidate whose addition this replica has missed.
             case ENGINE -> answersUntil == Long.MAX_VALUE || !missing.contains(from);
             case FORWARD, SNAPSHOT_REQUEST, SNAPSHOT_CHUNK -> true;

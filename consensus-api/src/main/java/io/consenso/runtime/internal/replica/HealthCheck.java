@@ -28,14 +28,18 @@ record HealthCheck(ReplicaContext context, ReplicaAssembly parts, Supplier<Optio
                 || parts.loop.progress().leader().isEmpty();
         Optional<String> given =
                 advice.get().or(() -> parts.loop.engine().storageAdvice().filter(text -> isCutOff));
-        return joined(given, context.obstacles().explanations())
+        return joined(joined(given, context.obstacles().explanations()), clocks())
                 .map(text -> problem + "; " + text)
                 .orElse(problem);
     }
 
     /** Returns what an operator should know even if the replica is ready. */
     Optional<String> allAdvice() {
-        return joined(advice.get(), context.obstacles().warnings());
+        return joined(joined(advice.get(), context.obstacles().warnings()), clocks());
+    }
+
+    private Optional<String> clocks() {
+        return parts.apply.features().time().advice().text();
     }
 
     private static Optional<String> joined(Optional<String> first, Optional<String> second) {

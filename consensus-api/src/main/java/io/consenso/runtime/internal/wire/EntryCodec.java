@@ -8,11 +8,13 @@ import io.consenso.Version;
 import io.consenso.runtime.proto.Block;
 import io.consenso.runtime.proto.EntryHeader;
 import io.consenso.runtime.proto.GroupVersion;
+import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.Style;
 import io.consenso.spi.MalformedFrameException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the payload of a COMMANDS entry: a varint length, an {@link EntryHeader}, the commands of all
@@ -34,6 +36,7 @@ public final class EntryCodec {
      * @param isCheck whether the replicas digest their states after the entry
      * @param blocks the blocks, in order; their bytes are slices of the payload
      * @param seal the outcomes of earlier entries; may be empty
+     * @param lease null if the entry does not advance the lease clock
      */
     public record Batch(
             long timeMillis,
@@ -44,7 +47,8 @@ public final class EntryCodec {
             Optional<GroupIdentity> identity,
             boolean isCheck,
             List<CommandBlock> blocks,
-            Bytes seal) {}
+            Bytes seal,
+            @Nullable LeaseStamp lease) {}
 
     /** Encodes commands for active replication. */
     public static Bytes encode(Work work) {
@@ -54,9 +58,7 @@ public final class EntryCodec {
 
     static Bytes encodeAnyForm(Work work) {
         return encode(
-                EntryHeader.newBuilder().setTimeMillis(work.timeMillis()).setSeed(work.seed()),
-                work.blocks(),
-                work.seal());
+                header(work.lease()).setTimeMillis(work.timeMillis()).setSeed(work.seed()), work.blocks(), work.seal());
     }
 
     /** Encodes an entry that the leader has prepared. */
@@ -77,8 +79,9 @@ public final class EntryCodec {
     }
 
     /** Encodes an entry without commands, which lets timers fire and may ask for a check of the state. */
-    public static Bytes encodeTick(Style style, long timeMillis, long seed, boolean isCheck) {
-        return Headers.encode(EntryHeader.newBuilder()
+    public static Bytes encodeTick(
+            Style style, long timeMillis, long seed, boolean isCheck, @Nullable LeaseStamp lease) {
+        return Headers.encode(header(lease)
                 .setTimeMillis(timeMillis)
                 .setSeed(seed)
                 .setStyle(style)
@@ -87,8 +90,14 @@ public final class EntryCodec {
     }
 
     /** Encodes an entry that has only a seal. It has no time, so that it ends no session. */
-    public static Bytes encodeSeal(Style style, long seed, Bytes seal) {
-        return encode(EntryHeader.newBuilder().setSeed(seed).setStyle(style), List.of(), seal);
+    public static Bytes encodeSeal(Style style, long seed, Bytes seal, @Nullable LeaseStamp lease) {
+        return encode(header(lease).setSeed(seed).setStyle(style), List.of(), seal);
+    }
+
+    private static EntryHeader.Builder header(@Nullable LeaseStamp lease) {
+        return lease == null
+                ? EntryHeader.newBuilder()
+                : EntryHeader.newBuilder().setLease(lease);
     }
 
     public static GroupVersion toProto(Version version) {
@@ -148,7 +157,14 @@ public final class EntryCodec {
                 header.hasIdentity() ? Optional.of(IdentityCodec.decode(header.getIdentity())) : Optional.empty(),
                 header.getCheck(),
                 blocks,
-                rest.slice(position));
+                rest.slice(position),
+                header.hasLease() ? header.getLease() : null);
+    }
+
+    /** Returns how many bytes of a payload its stamp for the lease clock takes, with the tag and the length. */
+    public static int leaseStampBytes(Bytes payload) throws MalformedFrameException {
+        LeaseStamp lease = decode(payload).lease();
+        return lease == null ? 0 : 2 + lease.getSerializedSize();
     }
 
     public static Block toProto(CommandBlock block) {

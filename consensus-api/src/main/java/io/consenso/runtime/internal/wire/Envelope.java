@@ -94,7 +94,9 @@ public record Envelope(
         /** The recent digests of the sender. */
         DIGESTS(14),
         /** A step of the search for a successor of a leader that cannot commit. */
-        SUCCESSION(15);
+        SUCCESSION(15),
+        /** A question for the wall clock of the receiver, or the answer. */
+        CLOCK(16);
 
         private final byte code;
 

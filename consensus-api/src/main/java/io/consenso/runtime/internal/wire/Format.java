@@ -26,6 +26,12 @@ public enum Format {
     /** A member says in its frames whether it can take part, and executes the calls that another one forwards. */
     MEMBER_CALLS(3, options -> true),
 
+    /** A member answers a question for its wall clock. It is asked if it, or else its group, has this version. */
+    CLOCK_READINGS(4, options -> true),
+
+    /** Entries and snapshots carry the lease clock, and snapshots the timers that count on it. */
+    LEASE_TIMERS(4, options -> true),
+
     /** Entries end with the outcomes of earlier ones. The digest covers what a call leaves behind, in any order. */
     SEALS(4, options -> true),
 

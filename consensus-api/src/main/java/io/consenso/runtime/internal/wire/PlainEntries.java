@@ -39,6 +39,9 @@ final class PlainEntries {
 
     /** Returns null if the entry has another form. */
     static @Nullable Bytes encode(Work work) {
+        if (work.lease() != null) {
+            return null;
+        }
         List<CommandBlock> blocks = work.blocks();
         int header = size(work.timeMillis()) + (work.seed() == 0 ? 0 : 1 + Long.BYTES);
         int commands = 0;
@@ -143,7 +146,8 @@ final class PlainEntries {
                         Optional.empty(),
                         false,
                         blocks,
-                        payload.slice(commandsAt));
+                        payload.slice(commandsAt),
+                        null);
     }
 
     /** Reads the length of a message, and returns where it ends. */

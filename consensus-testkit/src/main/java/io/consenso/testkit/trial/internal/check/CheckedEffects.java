@@ -51,11 +51,24 @@ final class CheckedEffects implements Effects {
 
     @Override
     public void schedule(String name, long atMillis, Bytes command) {
-        long tag = -1 - (((long) steps << TIMERS_PER_STEP_BITS) + check.timerNumber(calls));
+        long tag = nextTag();
         call(effects -> {
             effects.schedule(name, atMillis, Tagged.command(tag, command));
-            return new EffectCall.Schedule(name, atMillis, command, tag);
+            return new EffectCall.Schedule(name, atMillis, false, command, tag);
         });
+    }
+
+    @Override
+    public void scheduleLease(String name, long leaseMillis, Bytes command) {
+        long tag = nextTag();
+        call(effects -> {
+            effects.scheduleLease(name, leaseMillis, Tagged.command(tag, command));
+            return new EffectCall.Schedule(name, leaseMillis, true, command, tag);
+        });
+    }
+
+    private long nextTag() {
+        return -1 - (((long) steps << TIMERS_PER_STEP_BITS) + check.timerNumber(calls));
     }
 
     @Override

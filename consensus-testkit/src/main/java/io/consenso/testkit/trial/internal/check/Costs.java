@@ -4,6 +4,7 @@ package io.consenso.testkit.trial.internal.check;
 
 import io.consenso.PeerId;
 import io.consenso.engine.Ready;
+import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.MigrationCodec;
 import io.consenso.spi.Entry;
 import io.consenso.spi.LogView;
@@ -58,7 +59,7 @@ public final class Costs {
             public void polled(PeerId self, Ready<M> ready, LogView log) {
                 for (Entry entry : ready.persist().entries()) {
                     if (entry.kind() == Entry.Kind.COMMANDS) {
-                        loggedBytes += entry.payload().length() - migratedBytes(entry);
+                        loggedBytes += entry.payload().length() - bytesOfFeatures(entry);
                         entries++;
                     }
                 }
@@ -71,10 +72,10 @@ public final class Costs {
         };
     }
 
-    /** The application decides how much a migration logs, whatever the commands were. */
-    private static int migratedBytes(Entry entry) {
+    /** The application decides how much a migration logs, and whether entries have stamps for leases. */
+    private static int bytesOfFeatures(Entry entry) {
         try {
-            return MigrationCodec.changedBytes(entry.payload());
+            return MigrationCodec.changedBytes(entry.payload()) + EntryCodec.leaseStampBytes(entry.payload());
         } catch (MalformedFrameException e) {
             throw new AssertionError("a replica logs an entry that cannot be decoded", e);
         }

@@ -15,8 +15,12 @@ sealed interface EffectCall {
     /** An event was emitted. */
     record Emit(Bytes event) implements EffectCall {}
 
-    /** A timer was set. Its command has this negative tag in place of the number of an operation. */
-    record Schedule(String name, long atMillis, Bytes command, long tag) implements EffectCall {}
+    /**
+     * A timer was set. Its command has this negative tag in place of the number of an operation.
+     *
+     * @param millis its time, or the length of a lease
+     */
+    record Schedule(String name, long millis, boolean isLease, Bytes command, long tag) implements EffectCall {}
 
     /** A timer was cancelled. */
     record Cancel(String name, boolean wasSet) implements EffectCall {}

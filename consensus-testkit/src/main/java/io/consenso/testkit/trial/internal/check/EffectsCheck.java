@@ -9,25 +9,33 @@ import io.consenso.testkit.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Tracks the timers and the events that a group must have. The first replica that takes a step defines its effects,
  * and the others must repeat them. A timer fires once, in the first later entry that has its time, in the order of the times, and
- * not after it was cancelled or replaced. Its command enters the history as an operation with an unknown reply.
+ * not after it was cancelled or replaced. A lease timer does not fire before its time has passed since its command was
+ * submitted. The command of a timer enters the history as an operation with an unknown reply.
  */
 public final class EffectsCheck {
     private static final int TIMERS_PER_ENTRY_MAX = 1_000;
 
+    /** The share of a lease that must pass. A monotonic clock may be fast. */
+    private static final double LEASE_SHARE_MIN = 0.9;
+
     /** By time, and then in the order of the calls. */
-    private static final Comparator<Timer> ORDER = Comparator.<Timer>comparingLong(timer -> timer.call.atMillis())
-            .thenComparingLong(timer -> -timer.call.tag());
+    private static final Comparator<Timer> ORDER =
+            Comparator.<Timer>comparingLong(timer -> timer.call.millis()).thenComparingLong(timer -> -timer.call.tag());
 
     private final History history;
     private final Consumer<AssertionError> finding;
@@ -39,6 +47,7 @@ public final class EffectsCheck {
     private final Map<Long, Timer> byTag = new HashMap<>();
     private final Map<String, Timer> byName = new HashMap<>();
     private final NavigableSet<Timer> pending = new TreeSet<>(ORDER);
+    private final Set<Timer> leases = new LinkedHashSet<>();
     private final List<Timer> ofUnknownEntry = new ArrayList<>();
     private long lastIndex;
     private long lastMillis;
@@ -67,6 +76,9 @@ public final class EffectsCheck {
         long latestEntry = Long.MAX_VALUE;
         long operation = -1;
 
+        /** In virtual time; 0 unless a client has submitted the command that has set it. */
+        long submittedNanos;
+
         Timer(EffectCall.Schedule call, String key, long earliestEntry) {
             this.call = call;
             this.key = key;
@@ -75,7 +87,8 @@ public final class EffectsCheck {
 
         @Override
         public String toString() {
-            return "the timer \"" + call.name() + "\" for " + call.atMillis() + " of entry " + earliestEntry;
+            return (call.isLease() ? "the lease timer \"" : "the timer \"") + call.name() + "\" for " + call.millis()
+                    + " of entry " + earliestEntry;
         }
     }
 
@@ -134,7 +147,7 @@ public final class EffectsCheck {
         Command command = cause.command();
         if (command.index() > lastIndex) {
             firstDue(lastMillis, lastIndex)
-                    .filter(late -> firedInEntry < TIMERS_PER_ENTRY_MAX && late.call.atMillis() <= overtakingMillis)
+                    .filter(late -> firedInEntry < TIMERS_PER_ENTRY_MAX && late.call.millis() <= overtakingMillis)
                     .ifPresent(late -> find(late + " has not fired in entry " + lastIndex + " at " + lastMillis));
             firedInEntry = 0;
             overtakingMillis = Long.MAX_VALUE;
@@ -143,7 +156,7 @@ public final class EffectsCheck {
         lastMillis = command.timeMillis();
         for (Timer timer : ofUnknownEntry) {
             timer.latestEntry = lastIndex;
-            overtakingMillis = Math.min(overtakingMillis, timer.call.atMillis());
+            overtakingMillis = Math.min(overtakingMillis, timer.call.millis());
         }
         ofUnknownEntry.clear();
         if (!calls.isEmpty()) {
@@ -156,13 +169,17 @@ public final class EffectsCheck {
 
     private void fires(Timer timer) {
         fired++;
-        firedInEntry++;
-        if (!pending.remove(timer)) {
+        if (!setOf(timer).remove(timer)) {
             find(timer + " fires in entry " + lastIndex + " after it has fired or was cancelled or replaced");
             return;
         }
         byName.remove(timer.call.name());
-        if (lastMillis < timer.call.atMillis() || lastIndex <= timer.earliestEntry) {
+        if (timer.call.isLease()) {
+            leaseEnds(timer);
+            return;
+        }
+        firedInEntry++;
+        if (lastMillis < timer.call.millis() || lastIndex <= timer.earliestEntry) {
             find(timer + " fires early, in entry " + lastIndex + " at " + lastMillis);
         }
         firstDue(lastMillis, lastIndex)
@@ -170,10 +187,23 @@ public final class EffectsCheck {
                 .ifPresent(other -> find(timer + " fires before " + other));
     }
 
+    private void leaseEnds(Timer lease) {
+        long firedNanos =
+                history.operations().get((int) lease.operation).invoked().nanos();
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(firedNanos - lease.submittedNanos);
+        if (passedMillis + 1 < LEASE_SHARE_MIN * lease.call.millis() || lastIndex <= lease.earliestEntry) {
+            find(lease + " fires early, in entry " + lastIndex + " after " + passedMillis + " ms");
+        }
+    }
+
+    private Set<Timer> setOf(Timer timer) {
+        return timer.call.isLease() ? leases : pending;
+    }
+
     /** Returns the first timer that must fire in an entry with this time and index. */
     private Optional<Timer> firstDue(long millis, long index) {
         for (Timer timer : pending) {
-            if (timer.call.atMillis() > millis) {
+            if (timer.call.millis() > millis) {
                 break;
             }
             if (timer.latestEntry < index) {
@@ -200,22 +230,31 @@ public final class EffectsCheck {
                         by -> history.operations().get((int) by.operation()).key())
                 .orElse("");
         Timer timer = new Timer(call, key, cause.isPresent() ? lastIndex : 0);
+        byTag.put(call.tag(), timer);
+        byName.put(call.name(), timer);
+        setOf(timer).add(timer);
+        if (call.isLease()) {
+            timer.submittedNanos = cause.filter(by -> by.tag() >= 0)
+                    .map(by -> history.operations()
+                            .get((int) by.operation())
+                            .invoked()
+                            .nanos())
+                    .orElse(0L);
+            return;
+        }
         if (cause.isPresent()) {
             timer.latestEntry = lastIndex;
         } else {
             ofUnknownEntry.add(timer);
         }
         if (cause.filter(by -> by.tag() < 0).isPresent()) {
-            overtakingMillis = Math.min(overtakingMillis, call.atMillis());
+            overtakingMillis = Math.min(overtakingMillis, call.millis());
         }
-        byTag.put(call.tag(), timer);
-        byName.put(call.name(), timer);
-        pending.add(timer);
     }
 
     private boolean remove(String name) {
         Timer timer = byName.remove(name);
-        return timer != null && pending.remove(timer);
+        return timer != null && setOf(timer).remove(timer);
     }
 
     private void find(String what) {
@@ -224,9 +263,17 @@ public final class EffectsCheck {
 
     /** Names a timer for this time or an earlier one that has not fired. */
     public Optional<String> unfired(long millis) {
-        return pending.isEmpty() || pending.first().call.atMillis() > millis
+        return pending.isEmpty() || pending.first().call.millis() > millis
                 ? Optional.empty()
                 : Optional.of(pending.first().toString());
+    }
+
+    /** Returns what names a lease timer that is set now, has at most this length, and has not ended at the time of the call. */
+    public Supplier<Optional<String>> watchLeases(long millisMax) {
+        List<Timer> watched = leases.stream()
+                .filter(lease -> lease.call.millis() <= millisMax)
+                .toList();
+        return () -> watched.stream().filter(leases::contains).findFirst().map(Timer::toString);
     }
 
     public long timersFired() {

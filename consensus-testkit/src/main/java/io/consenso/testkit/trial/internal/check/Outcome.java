@@ -27,8 +27,8 @@ public record Outcome(
         SortedMap<String, Optional<Timer>> timers,
         Optional<List<String>> writes) {
 
-    /** The time and the command of a timer. */
-    public record Timer(long atMillis, Bytes command) {}
+    /** The time of a timer or the length of a lease, and its command. */
+    public record Timer(long millis, Bytes command, boolean isLease) {}
 
     /** Returns a reply without effects. */
     public static Outcome of(Bytes reply) {
@@ -59,9 +59,10 @@ public record Outcome(
         List<String> lines = new ArrayList<>();
         lines.add(reply.map(bytes -> "replies " + decoding.reply(bytes)).orElse("throws " + thrown));
         events.forEach(event -> lines.add("emits " + decoding.event(event)));
-        timers.forEach((name, timer) -> lines.add(timer.map(set -> "sets the timer \"" + name + "\" for "
-                        + set.atMillis() + " to " + decoding.command(set.command()))
-                .orElse("cancels the timer \"" + name + "\"")));
+        timers.forEach((name, timer) ->
+                lines.add(timer.map(set -> (set.isLease() ? "sets the lease timer \"" : "sets the timer \"") + name
+                                + "\" for " + set.millis() + " to " + decoding.command(set.command()))
+                        .orElse("cancels the timer \"" + name + "\"")));
         writes.filter(all -> !all.isEmpty()).ifPresent(all -> lines.add("writes " + String.join(", ", all)));
         return lines;
     }

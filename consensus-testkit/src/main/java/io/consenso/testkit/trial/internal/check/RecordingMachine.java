@@ -230,7 +230,13 @@ public final class RecordingMachine implements StateMachine {
         @Override
         public void schedule(String name, long atMillis, Bytes command) {
             ofReplica.schedule(name, atMillis, command);
-            timers.put(name, Optional.of(new Outcome.Timer(atMillis, command)));
+            timers.put(name, Optional.of(new Outcome.Timer(atMillis, command, false)));
+        }
+
+        @Override
+        public void scheduleLease(String name, long leaseMillis, Bytes command) {
+            ofReplica.scheduleLease(name, leaseMillis, command);
+            timers.put(name, Optional.of(new Outcome.Timer(leaseMillis, command, true)));
         }
 
         @Override

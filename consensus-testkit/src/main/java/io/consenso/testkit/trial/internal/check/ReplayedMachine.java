@@ -297,6 +297,11 @@ final class ReplayedMachine implements Model<Integer>, AutoCloseable {
         }
 
         @Override
+        public void scheduleLease(String name, long leaseMillis, Bytes command) {
+            next(EffectCall.Schedule.class);
+        }
+
+        @Override
         public boolean cancel(String name) {
             return next(EffectCall.Cancel.class);
         }

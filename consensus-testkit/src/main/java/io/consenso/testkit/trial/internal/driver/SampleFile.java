@@ -100,9 +100,16 @@ final class SampleFile {
         add(outcome.reply().isPresent() ? "reply" : "thrown", outcome.reply().orElse(Bytes.ofUtf8(outcome.thrown())));
         outcome.events().forEach(event -> add("event", event));
         outcome.timers()
-                .forEach((name, timer) -> timer.ifPresentOrElse(
-                        set -> add("timer", Bytes.ofUtf8(name), set.atMillis(), set.command()),
-                        () -> add("timer", Bytes.ofUtf8(name))));
+                .forEach((name, timer) ->
+                        timer.ifPresentOrElse(set -> addTimer(name, set), () -> add("timer", Bytes.ofUtf8(name))));
+    }
+
+    private void addTimer(String name, Outcome.Timer timer) {
+        if (timer.isLease()) {
+            add("timer", Bytes.ofUtf8(name), timer.millis(), timer.command(), Bytes.ofUtf8("lease"));
+        } else {
+            add("timer", Bytes.ofUtf8(name), timer.millis(), timer.command());
+        }
     }
 
     private void add(Object... fields) {
@@ -195,7 +202,10 @@ final class SampleFile {
                 it -> timers.put(
                         it.text(),
                         it.rest().hasNext()
-                                ? Optional.of(new Outcome.Timer(it.number(), it.bytes()))
+                                ? Optional.of(new Outcome.Timer(
+                                        it.number(),
+                                        it.bytes(),
+                                        it.rest().hasNext() && it.text().equals("lease")))
                                 : Optional.empty()));
         return new Outcome(Optional.of(reply), "", events, timers, Optional.empty());
     }

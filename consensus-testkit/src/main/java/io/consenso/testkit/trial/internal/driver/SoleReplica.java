@@ -3,6 +3,7 @@
 package io.consenso.testkit.trial.internal.driver;
 
 import io.consenso.Bytes;
+import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.StateView;
@@ -13,20 +14,25 @@ import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.time.LeaseTime;
 import io.consenso.spi.Entry;
+import io.consenso.spi.Host;
 import io.consenso.spi.Log;
 import io.consenso.spi.Storage;
 import io.consenso.testkit.engine.MemoryLog;
+import io.consenso.testkit.simulation.ForwardingHost;
 import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
 import io.consenso.testkit.trial.internal.check.Call;
+import io.consenso.testkit.trial.internal.check.Outcome;
 import io.consenso.testkit.trial.internal.check.Outcomes;
 import io.consenso.testkit.trial.internal.check.RecordingMachine;
 import io.consenso.testkit.trial.internal.environment.Build;
 import io.consenso.testkit.trial.internal.environment.Verdict;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only replica of a simulated group, and a remote client of it. The wall clock stands still until a method moves
- * it. Each method returns when the replica has done all that is due. It throws {@link AssertionError} if the replica
+ * it, and lease timers count on it, too. Each method returns when the replica has done all that is due. It throws {@link AssertionError} if the replica
  * halts, or if a replay gives another outcome.
  */
 public final class SoleReplica implements AutoCloseable {
@@ -70,12 +77,24 @@ public final class SoleReplica implements AutoCloseable {
     private final MemoryLog wholeLog = new MemoryLog();
     private final Map<String, Call> calls = new LinkedHashMap<>();
     private final Set<Bytes> queries = new LinkedHashSet<>();
-    private final Map<String, Long> timers = new LinkedHashMap<>();
+    private final Map<String, Waiting> timers = new LinkedHashMap<>();
     private Build build;
     private String name;
     private @Nullable RecordingMachine machine;
     private @Nullable Client client;
     private boolean isClosed;
+
+    /** A timer that has not fired, and when it was set or its lease began again. */
+    private record Waiting(Outcome.Timer timer, long sinceMillis) {
+        static final Comparator<Waiting> ORDER = Comparator.comparingLong(Waiting::dueMillis)
+                .thenComparing(waiting -> waiting.timer().isLease());
+
+        long dueMillis() {
+            return timer.isLease()
+                    ? sinceMillis + Math.min(Math.max(0, timer.millis()), FOR_EVER.toMillis())
+                    : timer.millis();
+        }
+    }
 
     /** Prepares a replica with an empty disk. The name is that of the build in reports. */
     public SoleReplica(EngineFactory<?> engine, Build build, String name) {
@@ -93,6 +112,7 @@ public final class SoleReplica implements AutoCloseable {
                 .options(
                         any -> OPTIONS.toBuilder().version(this.build.version()).build())
                 .storage((any, simulated) -> new Copying(simulated))
+                .host((any, host) -> new LeasesOnWallClock(host))
                 .closingMachines();
         peer = cluster.peer(1);
         node = cluster.node(peer);
@@ -159,6 +179,7 @@ public final class SoleReplica implements AutoCloseable {
     }
 
     private void killAndStart() {
+        timers.replaceAll((timer, waiting) -> new Waiting(waiting.timer(), timeMillis()));
         node.kill();
         node.restart();
         awaitLog();
@@ -271,6 +292,10 @@ public final class SoleReplica implements AutoCloseable {
     }
 
     void setClock(long millis) {
+        if (timers.values().stream().anyMatch(waiting -> waiting.timer().isLease())) {
+            // A lease may begin only with the next entry of the leader.
+            rest();
+        }
         node.clock().stepWall(Duration.ofMillis(millis - timeMillis()));
     }
 
@@ -283,14 +308,14 @@ public final class SoleReplica implements AutoCloseable {
     }
 
     private LongSummaryStatistics timerMillis() {
-        return timers.values().stream().mapToLong(millis -> millis).summaryStatistics();
+        return timers.values().stream().mapToLong(Waiting::dueMillis).summaryStatistics();
     }
 
     private void fireDueTimers() {
         for (int round = 0; timerMillis().getMin() <= timeMillis(); round++) {
             if (round == ROUNDS_OF_TIMERS_MAX) {
                 throw new AssertionError(
-                        "timers set each other without end at the time " + timeMillis() + ": " + timers);
+                        "timers set each other without end at the time " + timeMillis() + ": " + timers.keySet());
             }
             awaitTimers();
         }
@@ -346,6 +371,17 @@ public final class SoleReplica implements AutoCloseable {
         simulation.close();
     }
 
+    private static final class LeasesOnWallClock extends ForwardingHost implements LeaseTime {
+        LeasesOnWallClock(Host host) {
+            super(host);
+        }
+
+        @Override
+        public long leaseNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(wallMillis());
+        }
+    }
+
     private final class Copying extends ForwardingStorage {
         Copying(Storage storage) {
             super(storage);
@@ -367,10 +403,11 @@ public final class SoleReplica implements AutoCloseable {
         public void ended(Outcomes.Source source, Call call) {
             calls.putIfAbsent(call.place(), call);
             if (outcomes.add(source, call)) {
-                call.command().filter(command -> command.session() == 0).ifPresent(timer -> removeFirstTimer());
+                call.command().filter(command -> command.session() == 0).ifPresent(this::removeFired);
                 call.outcome().timers().forEach((timer, set) -> {
                     timers.remove(timer);
-                    set.ifPresent(later -> timers.put(timer, later.atMillis()));
+                    set.ifPresent(later ->
+                            timers.put(timer, new Waiting(later, node.host().wallMillis())));
                 });
             }
         }
@@ -381,9 +418,10 @@ public final class SoleReplica implements AutoCloseable {
         }
 
         /** Timers fire in the order of their times, and of the calls if those are equal. */
-        private void removeFirstTimer() {
+        private void removeFired(Command command) {
             timers.entrySet().stream()
-                    .min(Map.Entry.comparingByValue())
+                    .filter(each -> each.getValue().timer().command().equals(command.payload()))
+                    .min(Map.Entry.comparingByValue(Waiting.ORDER))
                     .ifPresent(first -> timers.remove(first.getKey()));
         }
 

@@ -39,6 +39,10 @@ import java.util.stream.Collectors;
 final class AutopilotChecks {
     private static final List<Integer> INTERVAL_MILLIS = List.of(100, 200, 500);
     private static final String MAJORITY_LOST = "the majority is lost";
+
+    /** The advice on clocks comes last. No fault of a wall clock is mended. */
+    private static final Pattern CLOCKS_ONLY = Pattern.compile("^synchronize the clocks");
+
     private static final Pattern SAYS_LOST =
             Pattern.compile(MAJORITY_LOST + "|a group exists or has existed|may not found one|has met a group");
     private static final Pattern SAYS_DAMAGED = Pattern.compile(SAYS_LOST + "|has lost its data|damage");
@@ -229,8 +233,8 @@ final class AutopilotChecks {
 
     private boolean isHealthyAmong(PeerId peer, Set<PeerId> wanted) {
         return cluster.replica(peer)
-                .filter(replica ->
-                        replica.health().isReady() && replica.advice().isEmpty())
+                .filter(replica -> replica.health().isReady()
+                        && replica.advice().map(CLOCKS_ONLY.asPredicate()::test).orElse(true))
                 .map(replica -> replica.status().membership())
                 .filter(members -> members.voters().equals(wanted)
                         && members.members().keySet().equals(wanted)

@@ -7,13 +7,17 @@ import io.consenso.testkit.simulation.SimulatedCluster;
 import io.consenso.testkit.trial.internal.check.EffectsCheck;
 import io.consenso.testkit.trial.internal.environment.Environment;
 import io.consenso.testkit.trial.internal.load.Subscriber;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The subscribers of a group whose commands have effects, and the checks of feed and timers at the end of a run. */
 final class FeedChecks {
     private static final int LOCAL_SUBSCRIBERS = 2;
+    private static final Duration AWAITED_LEASE_MAX = Duration.ofSeconds(10);
 
     private final Nodes nodes;
     private final GroupChecks<?> group;
@@ -55,7 +59,7 @@ final class FeedChecks {
         return new Subscriber.Contact(cluster.node(peer), () -> cluster.replica(peer));
     }
 
-    /** Without any request, the timers fire that are due on every clock, and then the subscribers have all events. */
+    /** Without any request, the timers fire that are due on every clock, and short leases end. Then the subscribers have all events. */
     void catchUp() {
         long millis = cluster.nodes().stream()
                 .mapToLong(node -> node.host().wallMillis())
@@ -63,6 +67,9 @@ final class FeedChecks {
                 .orElseThrow();
         nodes.verdict().poll(() -> effects.unfired(millis).isEmpty(), group.timeToCatchUp());
         group.requireNone(effects.unfired(millis).map(timer -> timer + " has not fired, although it is " + millis));
+        Supplier<Optional<String>> lease = effects.watchLeases(AWAITED_LEASE_MAX.toMillis());
+        nodes.verdict().poll(() -> lease.get().isEmpty(), group.timeToCatchUp().plus(AWAITED_LEASE_MAX));
+        group.requireNone(lease.get().map(timer -> timer + " does not fire"));
         for (Subscriber subscriber : subscribers) {
             boolean hasCaughtUp = nodes.verdict()
                     .passUntil(subscriber::hasCaughtUp, group.timeToCatchUp().plus(RecoveryChecks.LATE_FRAMES));

@@ -25,7 +25,7 @@ import java.util.Set;
 
 /**
  * A typed list of notes with views. Each note is also an event. Commands: {@code note TEXT}, {@code in MILLIS NAME
- * COMMAND}, {@code cancel NAME}, and {@code fail COMMAND}, which throws after the effects of the command.
+ * COMMAND}, {@code lease MILLIS NAME COMMAND}, {@code cancel NAME}, and {@code fail COMMAND}, which throws after the effects of the command.
  */
 final class Notes extends TypedStateMachine<String, String, String, String> implements ViewableState {
     static final Schema<String, String, String, String> SCHEMA = Schema.of(
@@ -39,12 +39,16 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
     final Set<View> openViews = new HashSet<>();
     final Map<String, Long> timeOf = new HashMap<>();
     int restores;
+    int expiredSessions;
 
     /** Runs at the beginning of {@link #snapshot}. */
     Runnable onSnapshot = () -> {};
 
     /** Writes the views in place of their notes. */
     Optional<Snapshot> viewWriter = Optional.empty();
+
+    /** Is added to each lease. */
+    long leaseExtraMillis;
 
     /** Follows each reply to a command. */
     String replySuffix = "";
@@ -77,6 +81,10 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
                 String[] timer = words[1].split(" ", 3);
                 context.schedule(timer[1], context.timeMillis() + Long.parseLong(timer[0]), timer[2]);
             }
+            case "lease" -> {
+                String[] lease = words[1].split(" ", 3);
+                context.scheduleLease(lease[1], Long.parseLong(lease[0]) + leaseExtraMillis, lease[2]);
+            }
             case "cancel" -> {
                 return String.valueOf(context.cancel(words[1]));
             }
@@ -89,6 +97,11 @@ final class Notes extends TypedStateMachine<String, String, String, String> impl
             default -> {}
         }
         return notes.size() + replySuffix;
+    }
+
+    @Override
+    public void sessionExpired(long session, long timeMillis) {
+        expiredSessions++;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.consenso.PeerId;
+import io.consenso.tests.runtime.fixture.Warnings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,24 @@ class TimerTest extends NotesTest {
         }
         run(2_000);
         assertNotes("kept");
+    }
+
+    @Test
+    void eachTimerThatThrowsIsLoggedOrCounted() {
+        PeerId leader = start(1, 1);
+        assertThatThrownBy(() -> execute(leader, "in no number")).isInstanceOf(RuntimeException.class);
+        try (Warnings warnings = new Warnings()) {
+            for (int i = 0; i < 13; i++) {
+                execute(leader, "in 100 t" + i + (i % 2 == 0 ? " in no number" : " fail note x"));
+            }
+            run(1_000);
+            assertThat(warnings.take()).hasSize(10).allMatch(line -> line.matches(".*the timer 't\\d' threw.*"));
+            run(60_000);
+            assertThat(warnings.take()).singleElement().asString().contains("3 more timers threw", "'t12'");
+            execute(leader, "in 100 again fail note x");
+            run(1_000);
+            assertThat(warnings.take()).singleElement().asString().contains("the timer 'again' threw");
+        }
     }
 
     @Test

@@ -150,7 +150,11 @@ class ReplicaVersionTest extends ReplicaTest {
         PeerId last = cluster.peers().get(0);
         others(last).forEach(peer -> restartAs(peer, 2));
         run(3_000);
-        PeerId leader = cluster.awaitLeader(SOON);
+        // A new leader would not hear the version of the deaf member.
+        PeerId leader = others(last).get(0);
+        PeerId first = cluster.awaitLeader(SOON);
+        cluster.await(node(first).call(() -> replica(first).admin().transferLeadership(leader)), SOON);
+        run(1_000);
         PeerId deaf = others(last, leader).get(0);
         simulation.network().filter((sender, to, group, frame) -> to.equals(deaf) ? Verdict.DROP : Verdict.DELIVER);
         restartAs(last, 2);

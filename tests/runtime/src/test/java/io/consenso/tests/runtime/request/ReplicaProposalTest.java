@@ -479,7 +479,7 @@ class ReplicaProposalTest extends ReplicaTest {
         CompletableFuture<Bytes> answer = send(follower, "doubtful");
         run(1_500);
         assertThat(forwarded[0]).isEqualTo(3);
-        node(leader).clock().stepWall(Duration.ofHours(1));
+        cluster.nodes().forEach(node -> node.clock().stepWall(Duration.ofHours(1)));
         propose(leader, "moves log time on");
         simulation.network().unfilter();
         assertThat(failureOf(answer)).isInstanceOf(ConsensusException.OutcomeUnknown.class);
@@ -498,7 +498,7 @@ class ReplicaProposalTest extends ReplicaTest {
             deafen(proposer);
             CompletableFuture<Bytes> answer = send(proposer, "once");
             runUntil(() -> texts(leader).contains("once"));
-            node(leader).clock().stepWall(Duration.ofHours(1));
+            cluster.nodes().forEach(node -> node.clock().stepWall(Duration.ofHours(1)));
             propose(leader, "expires the session");
             // With Multi-Paxos, the proposer can also learn from the other follower.
             run(100);

@@ -1,0 +1,257 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.time;
+
+import io.consenso.Bytes;
+import io.consenso.Membership;
+import io.consenso.PeerId;
+import io.consenso.Role;
+import io.consenso.Version;
+import io.consenso.engine.EngineFactory;
+import io.consenso.engine.Progress;
+import io.consenso.runtime.internal.log.GroupSetup;
+import io.consenso.runtime.internal.node.Duty;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.internal.time.GroupClock.Reading;
+import io.consenso.runtime.internal.wire.Envelope;
+import io.consenso.runtime.internal.wire.Format;
+import io.consenso.runtime.internal.wire.Headers;
+import io.consenso.runtime.internal.wire.Sender;
+import io.consenso.runtime.proto.ClockReading;
+import io.consenso.spi.Frame;
+import io.consenso.spi.MalformedFrameException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Asks the voters for their wall clocks, and lets the {@link GroupClock} decide. Loop lane only.
+ *
+ * <p>A leader proposes nothing before the first decision of its process, nor after a jump of its clock. A candidate
+ * already asks, so that an election takes no longer. A follower asks if a timer seems overdue, because its clock may be the
+ * reason. Further rounds run beside the commands, and only while the group is awake. The frames wake nobody.
+ *
+ * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
+ * counts for that quorum, but has no reading.
+ */
+public final class ClockRounds implements Duty {
+    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** The pause if no majority has confirmed the own clock. */
+    private static final long SHORT_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long ANSWER_NANOS_MIN = Duration.ofSeconds(10).toNanos();
+
+    /** No difference of such times overflows. */
+    private static final long MILLIS_MAX = 1L << 60;
+
+    private final ReplicaContext context;
+    private final EngineFactory<?> protocol;
+    private final Sender sender;
+    private final GroupTime time;
+    private final GroupClock clock;
+    private final ClockAdvice advice;
+    private final Facts facts;
+
+    /** The pause between two questions, and the wait for further answers after a quorum. */
+    private final long waitNanos;
+
+    /** An answer to an older question does not count. */
+    private final long answerNanosMax;
+
+    private final Map<PeerId, Boolean> answersByVersion = new HashMap<>();
+    private final Map<PeerId, Answer> answers = new HashMap<>();
+    private boolean isOpen;
+    private long openedAtNanos = NEVER;
+    private long askAtNanos;
+    private long decideAtNanos = NEVER;
+    private long nextRoundAtNanos = NEVER;
+    private boolean leads;
+    private long checkedMillis = Long.MIN_VALUE;
+
+    /** What the other parts of the replica know. */
+    public interface Facts {
+        boolean isAsleep();
+
+        /** Returns whether this leader has applied the entries of earlier leaders, and so knows their time. */
+        boolean knowsLogTime();
+
+        Version groupVersion();
+    }
+
+    private record Answer(Reading reading, long askedAtNanos) {}
+
+    public ClockRounds(ReplicaContext context, GroupSetup<?> setup, Sender sender, GroupTime time, Facts facts) {
+        this.context = context;
+        protocol = setup.engine();
+        this.sender = sender;
+        this.time = time;
+        clock = time.clock();
+        advice = time.advice();
+        this.facts = facts;
+        waitNanos = setup.timeoutNanos() / 4;
+        answerNanosMax = Math.max(ANSWER_NANOS_MIN, 4 * setup.timeoutNanos());
+    }
+
+    /** Returns whether a leader may propose entries in this run. */
+    public boolean isChecked() {
+        return checkedMillis != Long.MIN_VALUE;
+    }
+
+    /** Returns the time for the entries of this run, if it {@link #isChecked}. */
+    public long millis() {
+        return checkedMillis;
+    }
+
+    /** Reads the clock, and begins or continues a round. Call it in each run, before anything is proposed. */
+    public void follow(Progress progress, long nowNanos) {
+        if (leads != (progress.role() == Role.LEADER)) {
+            leads = !leads;
+            advice.setLeader(leads);
+        }
+        boolean needsTime =
+                leads || progress.role() == Role.CANDIDATE || time.alarm().isOverdue();
+        if (needsTime) {
+            boolean wasChecked = isChecked();
+            checkedMillis = clock.checkedMillis(nowNanos);
+            // Answers from before a jump of the own clock may lack a jump of the others.
+            boolean isDue =
+                    isChecked() ? !isOpen && nowNanos >= nextRoundAtNanos && !facts.isAsleep() : wasChecked || !isOpen;
+            if (isDue) {
+                open(nowNanos);
+            }
+        }
+        if (isOpen) {
+            answers.values().removeIf(answer -> nowNanos - answer.askedAtNanos() > answerNanosMax);
+            decideIfPossible(progress, nowNanos);
+        }
+        if (isOpen && needsTime && nowNanos >= askAtNanos && !(isChecked() && facts.isAsleep())) {
+            ask(progress.membership(), nowNanos);
+        }
+    }
+
+    private void open(long nowNanos) {
+        isOpen = true;
+        openedAtNanos = nowNanos;
+        askAtNanos = nowNanos;
+        decideAtNanos = NEVER;
+        answers.clear();
+    }
+
+    private void ask(Membership members, long nowNanos) {
+        askAtNanos = nowNanos + waitNanos;
+        boolean hasGroupVersion = Format.CLOCK_READINGS.isPartOf(facts.groupVersion());
+        for (PeerId voter : members.voters()) {
+            if (isAwaited(voter) && (hasGroupVersion || answersByVersion.containsKey(voter))) {
+                send(voter, ClockReading.newBuilder().setAskedAtNanos(nowNanos));
+            }
+        }
+    }
+
+    private boolean isAwaited(PeerId voter) {
+        return !voter.equals(context.self())
+                && !answers.containsKey(voter)
+                && Format.CLOCK_READINGS.isPartOf(context.version())
+                && answersByVersion.getOrDefault(voter, true);
+    }
+
+    private void send(PeerId to, ClockReading.Builder message) {
+        sender.send(to, Envelope.Kind.CLOCK, Frame.of(Headers.encode(message.build())));
+    }
+
+    private void decideIfPossible(Progress progress, long nowNanos) {
+        Membership members = progress.membership();
+        long own = clock.ownOffset();
+        List<Reading> readings = new ArrayList<>();
+        int awaited = 0;
+        for (PeerId voter : members.voters()) {
+            Answer answer = answers.get(voter);
+            if (voter.equals(context.self())) {
+                readings.add(new Reading(own, own));
+            } else if (answer != null) {
+                readings.add(answer.reading());
+            }
+            awaited += isAwaited(voter) ? 1 : 0;
+        }
+        int voters = members.voters().size();
+        long agreeing =
+                readings.stream().filter(reading -> reading.agreesWith(own)).count();
+        boolean isConfirmed = agreeing >= members.majority();
+        if (!isConfirmed && awaited > 0) {
+            boolean hasQuorum = voters - awaited >= protocol.writeQuorum(members);
+            decideAtNanos = hasQuorum ? Math.min(decideAtNanos, nowNanos + waitNanos) : NEVER;
+            if (nowNanos < decideAtNanos) {
+                return;
+            }
+        }
+        // The log time may have to break a tie.
+        boolean mayLackLogTime = progress.role() == Role.CANDIDATE || (leads && !facts.knowsLogTime());
+        if (isConfirmed || agreeing == readings.size() || !mayLackLogTime) {
+            clock.decide(own, readings, voters);
+            close(members, isConfirmed || (awaited == 0 && agreeing == readings.size()), nowNanos);
+        }
+    }
+
+    private void close(Membership members, boolean isSettled, long nowNanos) {
+        isOpen = false;
+        nextRoundAtNanos = nowNanos + (isSettled ? PAUSE_NANOS : SHORT_PAUSE_NANOS);
+        checkedMillis = clock.checkedMillis(context.host().nanoTime());
+        time.alarm().clockDecided();
+        advice.forgetAllBut(members.voters());
+        advise();
+    }
+
+    private void advise() {
+        long group = clock.groupOffset().orElseThrow();
+        answers.forEach((peer, answer) ->
+                advice.measured(peer, Duration.ofMillis(answer.reading().aheadOf(group))));
+        advice.logNews();
+    }
+
+    /** Answers a question, or records an answer. */
+    public void receive(PeerId from, Bytes content, long nowNanos) throws MalformedFrameException {
+        ClockReading message = Headers.parse(content, ClockReading.parser()).header();
+        long askedAt = message.getAskedAtNanos();
+        long millis = message.getWallMillis();
+        if (!message.hasWallMillis()) {
+            send(from, message.toBuilder().setWallMillis(context.host().wallMillis()));
+        } else if (millis < -MILLIS_MAX || millis > MILLIS_MAX) {
+            throw new MalformedFrameException("a clock shows " + millis);
+        } else if (askedAt >= openedAtNanos && askedAt <= nowNanos && nowNanos - askedAt <= answerNanosMax) {
+            Reading reading = new Reading(GroupClock.offset(millis, nowNanos), GroupClock.offset(millis, askedAt));
+            answers.putIfAbsent(from, new Answer(reading, askedAt));
+            if (!isOpen) {
+                advise();
+            }
+        }
+    }
+
+    /** Records the version that a peer has reported. An older build would log a question as an invalid frame. */
+    public void heard(PeerId peer, Version version) {
+        if (answersByVersion.put(peer, Format.CLOCK_READINGS.isPartOf(version)) == null) {
+            askAtNanos = Long.MIN_VALUE;
+        }
+    }
+
+    /** Forgets the version of a peer, because it may return with another build. */
+    public void disconnected(PeerId peer) {
+        answersByVersion.remove(peer);
+    }
+
+    @Override
+    public State state(Progress progress) {
+        return progress.role() == Role.LEADER && !isChecked() ? State.BUSY : State.IDLE;
+    }
+
+    @Override
+    public long wakeAt(long nowNanos) {
+        return Duty.pollWhile(leads && !isChecked(), nowNanos);
+    }
+
+    @Override
+    public boolean isRoutine() {
+        return true;
+    }
+}
