@@ -10,7 +10,7 @@ final class FeatureMutants {
     private FeatureMutants() {}
 
     static List<Mutant> all() {
-        return Stream.of(files(), timers(), feed(), views(), digests(), seals(), disputes())
+        return Stream.of(files(), timers(), clocks(), leases(), feed(), views(), digests(), seals(), disputes())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -59,31 +59,31 @@ final class FeatureMutants {
                         "timer-fires-early",
                         "A timer fires only when the log time has reached it.",
                         "Timers",
-                        "first.atMillis() <= timeMillis",
-                        "first.atMillis() <= timeMillis + 20"),
+                        "first.due() <= timeMillis",
+                        "first.due() <= timeMillis + 20"),
                 mutant(
                         "timer-fires-late",
                         "A timer fires in the first entry that has its time.",
                         "Timers",
-                        "first.atMillis() <= timeMillis",
-                        "first.atMillis() + 20 <= timeMillis"),
+                        "first.due() <= timeMillis",
+                        "first.due() + 20 <= timeMillis"),
                 mutant(
                         "replaced-timer-fires",
                         "A timer that was replaced does not fire.",
-                        "Timers",
-                        "byTime.remove(former);",
-                        "if (timer == null) { byTime.remove(former); }"),
+                        "TimerSet",
+                        "Timer former = remove(timer.name());",
+                        "Timer former = byName.get(timer.name());"),
                 mutant(
                         "timers-not-in-snapshots",
                         "A snapshot contains the timers.",
                         "CommandEffects",
-                        "header.addAllTimers(timers.capture())",
-                        "header"),
+                        "timers.capture(header);",
+                        ""),
                 mutant(
                         "old-timers-survive-an-installation",
                         "A snapshot replaces all timers.",
                         "Timers",
-                        "byName.clear(); byTime.clear();",
+                        "set.clear();",
                         ""),
                 mutant(
                         "timer-of-a-rejected-command-stays",
@@ -95,8 +95,85 @@ final class FeatureMutants {
                         "idle-leader-forgets-its-timers",
                         "An idle leader appends an entry for a timer.",
                         "TimerAlarm",
-                        "return due != Long.MAX_VALUE && due <= host.wallMillis();",
+                        "return waitNanos() == 0;",
                         "return false;"));
+    }
+
+    private static List<Mutant> clocks() {
+        return List.of(
+                mutant(
+                                "own-clock-decides",
+                                "The log time is the median of the clocks of the voters.",
+                                "GroupClock",
+                                "new Decision(ownOffset, offsets.get(offsets.size() / 2))",
+                                "new Decision(ownOffset, ownOffset)")
+                        .foundBy("WrongClockTest#aTrialPassesWithALeaderWhoseClockIsAhead"),
+                mutant(
+                                "earliest-clock-decides",
+                                "A clock that is behind does not stop the log time.",
+                                "GroupClock",
+                                "offsets.get(offsets.size() / 2)",
+                                "offsets.get(0)")
+                        .foundBy("WrongClockTest#aTrialPassesWithAClockThatIsBehindFromTheStart"),
+                mutant(
+                                "jump-not-checked",
+                                "After a jump of its clock, a leader asks the voters again.",
+                                "GroupClock",
+                                "Math.abs(offset - ownOffset) <= TOLERANCE_MILLIS",
+                                "true")
+                        .foundBy("WrongClockTest#aJumpOfTheLeadersClockDoesNotEnterTheLog"),
+                mutant(
+                                "time-decided-alone",
+                                "A decision on the time needs a write quorum.",
+                                "ClockRounds",
+                                "voters - awaited >= protocol.writeQuorum(members)",
+                                "true")
+                        .foundBy("WrongClockTest#aLeaderThatIsCutOffLogsNoTimeThatCouldCommitLater"),
+                mutant(
+                                "old-build-asked-for-its-clock",
+                                "Only a member with version 4 is asked for its clock.",
+                                "ClockRounds",
+                                "Format.CLOCK_READINGS.isPartOf(version)",
+                                "true")
+                        .foundBy("WrongClockTest#aMemberWithAnOlderBuildIsNotAskedAndTheGroupServes"));
+    }
+
+    private static List<Mutant> leases() {
+        return List.of(
+                mutant(
+                        "lease-ends-early",
+                        "A lease lasts its whole time.",
+                        "Timers",
+                        "toNanos(Math.max(0, leaseMillis))",
+                        "toNanos(Math.max(0, leaseMillis / 2))"),
+                mutant(
+                                "lease-not-restarted",
+                                "A lease starts again under a new leader.",
+                                "LeaseClock",
+                                "restartedAtNanos = nanos;",
+                                "")
+                        .foundBy("LeaseTimerTest#aLeaseGetsItsWholeTimeAgainUnderANewLeader"),
+                mutant(
+                                "lease-ends-unconfirmed",
+                                "A lease ends only after its leader has committed a later entry.",
+                                "LeaseClock",
+                                "Math.min(nanos, stamp.getConfirmedNanos())",
+                                "nanos")
+                        .foundBy("LeaseTimerTest#theLateEntryOfALeaderThatWasCutOffEndsNoLease"),
+                mutant(
+                                "lease-clock-not-in-snapshots",
+                                "A snapshot contains the lease clock.",
+                                "Timers",
+                                "leases.capture(header);",
+                                "")
+                        .foundBy("LeaseTimerTest#aMemberThatRestoresASnapshotFiresInTheSameEntry"),
+                mutant(
+                                "lease-below-its-version",
+                                "A lease timer needs version 4 of the library.",
+                                "CommandEffects",
+                                "!Format.LEASE_TIMERS.isPartOf(version)",
+                                "false")
+                        .foundBy("LeaseTimerTest#aGroupBelowVersionFourRejectsIt"));
     }
 
     private static List<Mutant> feed() {
@@ -129,7 +206,7 @@ final class FeatureMutants {
                         "events-not-in-snapshots",
                         "A snapshot contains the recent events.",
                         "CommandEffects",
-                        ".setFeed(feed.capture())",
+                        "header.setFeed(feed.capture());",
                         ""),
                 mutant(
                         "events-beyond-the-demand",

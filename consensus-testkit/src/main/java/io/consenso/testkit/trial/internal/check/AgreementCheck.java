@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Compares the commands that all replicas apply. The first replica that applies the n-th command defines it; all others
@@ -28,6 +29,8 @@ public final class AgreementCheck {
     private final boolean comparesReplies;
     private final Map<Notice, Integer> notices = new LinkedHashMap<>();
     private long latestMillis = Long.MIN_VALUE;
+    private LongSupplier millisMax = () -> Long.MAX_VALUE;
+    private long millisMin = Long.MIN_VALUE;
     private int version = 1;
 
     /**
@@ -73,6 +76,16 @@ public final class AgreementCheck {
         }
     }
 
+    /** Sets the latest time that a command may have when it is first applied. */
+    public void limitTime(LongSupplier limit) {
+        millisMax = limit;
+    }
+
+    /** Sets the earliest time of the commands that no replica has applied yet. */
+    public void requireTime(long earliest) {
+        millisMin = earliest;
+    }
+
     /** Returns the highest version that a state machine was told. */
     public int version() {
         return version;
@@ -98,6 +111,13 @@ public final class AgreementCheck {
         if (command.timeMillis() < latestMillis) {
             finding.accept(new AssertionError("time goes back from " + latestMillis + " to " + command.timeMillis()
                     + " at command " + n + ": " + now));
+        }
+        if (command.timeMillis() > millisMax.getAsLong()) {
+            finding.accept(new AssertionError("the log time " + command.timeMillis()
+                    + " is ahead of all clocks but one, at command " + n + ": " + now));
+        } else if (command.timeMillis() < millisMin) {
+            finding.accept(new AssertionError("the log time " + command.timeMillis()
+                    + " is behind all clocks but one, at command " + n + ": " + now));
         }
         latestMillis = command.timeMillis();
         if (n > order.size()) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.testkit.trial.internal.run;
 
+import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
 import io.consenso.runtime.Replica;
@@ -70,6 +71,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     private final BudgetCheck budgets;
     private final Optional<AutopilotChecks> autopilot;
     private final long startedNanos = System.nanoTime();
+    private Optional<LogTimeCheck> logTime = Optional.empty();
     private boolean formsWithoutLate;
     private boolean joinsLate;
     private boolean grows;
@@ -204,6 +206,16 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         return report();
     }
 
+    /** Returns whether each write quorum has a voter with a right clock, and its leader asks that voter. */
+    private boolean outvotesWrongClock() {
+        return LogTimeCheck.appliesTo(schedule)
+                && environment.replicas() >= 3
+                && !grows
+                && autopilot.isEmpty()
+                && !nodes.library().startsOlder()
+                && plan.engine().create(environment.limits()).writeQuorum(Membership.of(cluster.peers())) > 1;
+    }
+
     /** Returns false if a group has lost too many disks to go on. */
     private boolean outlastsFaults() {
         if (autopilot.isEmpty()) {
@@ -235,6 +247,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         groups.forEach(GroupChecks::requireLittleLogging);
         recovery.logsCommandsOnceAfterALoss(traffic);
         first.requireNone(traffic.excessRepetitions());
+        logTime.ifPresent(LogTimeCheck::requirePresent);
         new IdleChecks<>(plan, environment, nodes, groups).rests(feeds);
         budgets.requireIdle(first.timeToCatchUp());
         new DigestChecks<>(plan, nodes, first).run();
@@ -243,6 +256,7 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
     }
 
     private void start() {
+        long nowMillis = cluster.nodes().get(0).host().wallMillis();
         simulation.network().filter(traffic);
         simulation.network().options(environment.links());
         for (SimulatedNode node : cluster.nodes()) {
@@ -254,6 +268,9 @@ public final class Run<S extends ReplicatedState> implements AutoCloseable {
         List<SimulatedCluster<ReplicatedState>> clusters =
                 groups.stream().map(GroupChecks::cluster).toList();
         Faults faults = autopilot.map(checks -> checks.start(schedule, plan)).orElseGet(() -> withOperator(clusters));
+        if (outvotesWrongClock()) {
+            logTime = Optional.of(new LogTimeCheck(simulation, groups, plan.faultyFor(), nowMillis));
+        }
         if (!plan.cluster().replacesStorage()) {
             faults.loseDisksAtAnyTime();
         }
