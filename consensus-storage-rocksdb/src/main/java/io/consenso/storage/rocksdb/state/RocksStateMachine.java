@@ -13,6 +13,7 @@ import io.consenso.MigratingState;
 import io.consenso.Schema;
 import io.consenso.TypedStateMachine;
 import io.consenso.ViewableState;
+import io.consenso.internal.metrics.MetricSource;
 import java.io.BufferedInputStream;
 import java.io.IOError;
 import java.io.IOException;
@@ -116,8 +117,9 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     }
 
     /**
-     * Returns the native memory for the cache and the memtables; at least 1 MiB, by default 128 MiB. Memtables that wait for
-     * their flush can exceed it by half. The write batch takes a 32nd of this size in the heap, but at most 4 MiB.
+     * Override this method to give the state machine native memory of its own for the cache and the memtables; at least
+     * 1 MiB. Otherwise it shares {@code RocksOptions.stateMemoryBytes} with the others of its node. The write batch takes
+     * a 32nd of the size in the heap, but at most 4 MiB.
      *
      * <p>A snapshot flushes the memtables. Commands run during the first quarter of a second, so larger memtables can
      * cause a pause.
@@ -126,7 +128,10 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
         return 128 << 20;
     }
 
-    /** Changes the options of the database, at each {@link #open}. Do not keep the object. Atomic flushes stay off. */
+    /**
+     * Changes the options of the database, at each {@link #open}. Do not keep the object. Atomic flushes stay off. If an
+     * option cannot work, here or in {@link #tuneTable}, the start fails with its name.
+     */
     protected void tuneDatabase(DBOptions options) {}
 
     /**
@@ -254,7 +259,13 @@ public abstract class RocksStateMachine<C, Q, R, E> extends TypedStateMachine<C,
     /** Also offers the {@link MigratingState} that runs the {@link #migrationSteps}. */
     @Override
     public <T> Optional<T> feature(Class<T> type) {
-        if (type != MigratingState.class) {
+        if (type == MetricSource.class) {
+            MetricSource metrics = metric -> {
+                StateDatabase open = database;
+                return (open == null ? DatabaseMetrics.CLOSED : open.metrics()).read(metric);
+            };
+            return Optional.of(type.cast(metrics));
+        } else if (type != MigratingState.class) {
             return super.feature(type);
         }
         isMigratingAsked = true;

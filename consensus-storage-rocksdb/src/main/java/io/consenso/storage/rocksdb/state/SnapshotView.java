@@ -3,6 +3,7 @@
 package io.consenso.storage.rocksdb.state;
 
 import io.consenso.Bytes;
+import io.consenso.internal.query.RunningQuery;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -129,6 +130,7 @@ final class SnapshotView implements TableView {
     }
 
     private void requireUnreleased() {
+        RunningQuery.requireAwaited();
         if (isReleased) {
             throw new IllegalStateException("the view can be used only during the call that received it");
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import java.io.IOError;
@@ -105,7 +106,7 @@ final class StateDatabase {
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
             throws IOException {
         NativeLibrary.require(directory);
-        var options = new NativeSettings(machine);
+        var options = new NativeSettings(machine, directory);
         try {
             return new StateDatabase(directory, tables, options);
         } catch (RocksDBException e) {
@@ -225,7 +226,7 @@ final class StateDatabase {
                     bytes += rows.get(until++).heapBytes();
                 }
                 try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
-                    db.write(writes, batch);
+                    families.shared().write(writes, batch, bytes);
                 }
                 uncapturedBytes += bytes;
                 uncheckedBytes += bytes;
@@ -291,6 +292,7 @@ final class StateDatabase {
             checkBackground();
             flush(true);
             LiveFiles.capture(db, directory, target);
+            families.shared().countFiles();
             return true;
         });
     }
@@ -312,6 +314,10 @@ final class StateDatabase {
         }
     }
 
+    MetricSource metrics() {
+        return families.shared();
+    }
+
     Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -330,6 +336,7 @@ final class StateDatabase {
         try {
             if (!isClosed) {
                 isClosed = true;
+                families.shared().leave();
                 snapshots.keySet().forEach(this::release);
                 db.close();
                 options.close();
