@@ -108,6 +108,14 @@ public interface Engine<M> {
      */
     default void committedElsewhere(LogPosition position) {}
 
+    /**
+     * Returns an index up to which no member with data needs entries of this replica, as far as it knows. The runtime keeps
+     * more log for a member that is behind. By default, and on a replica that does not lead, {@link Long#MAX_VALUE}.
+     */
+    default long replicatedIndex() {
+        return Long.MAX_VALUE;
+    }
+
     /** Reports that all changes up to and including this {@link Ready#batch()} are durable. */
     void persisted(long batch);
 

@@ -111,6 +111,16 @@ public final class ReplicaOptions {
         return set.trailingEntries;
     }
 
+    /**
+     * Returns whether neither {@link #trailingEntries} nor {@link #trailingBytesMax} was set.
+     *
+     * @hidden Only the runtime needs it.
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
+    public boolean hasDefaultTrailing() {
+        return set.hasDefaultTrailing;
+    }
+
     public long catchUpBytesMax() {
         return set.catchUpBytesMax;
     }
@@ -246,6 +256,7 @@ public final class ReplicaOptions {
         private long largeSnapshotBytes = 128L << 20;
         private long trailingEntries = 1_000;
         private long trailingBytesMax = 32L << 20;
+        private boolean hasDefaultTrailing = true;
         private long catchUpBytesMax = 4L << 30;
         private int snapshotChunkBytes = 1 << 20;
         private long snapshotBytesPerSecond = 64L << 20;
@@ -334,16 +345,19 @@ public final class ReplicaOptions {
 
         /**
          * Sets how many entries that a snapshot covers stay in the log, for peers that are slightly behind. Default:
-         * 1,000.
+         * 1,000. Unless this or {@link #trailingBytesMax} is set, more stay before a snapshot of 16 MiB or more: up to a
+         * quarter of its length, a quarter of the free space, and {@link #catchUpBytesMax}.
          */
         public Builder trailingEntries(long entries) {
             trailingEntries = entries;
+            hasDefaultTrailing = false;
             return this;
         }
 
         /** Sets about how many bytes the {@link #trailingEntries} may have together. Default: 32 MiB. */
         public Builder trailingBytesMax(long bytes) {
             trailingBytesMax = bytes;
+            hasDefaultTrailing = false;
             return this;
         }
 

@@ -113,6 +113,10 @@ final class Leading extends Phase {
         return handOver.successor();
     }
 
+    long replicatedIndex() {
+        return peers.chosenByAll();
+    }
+
     HandOver handOver() {
         return handOver;
     }
@@ -309,6 +313,7 @@ final class Leading extends Phase {
     }
 
     private void heard(PeerId from, long chosenThere) {
+        peers.get(from).chosen = chosenThere;
         peers.get(from).heardAt = node().now();
         learner.knownAt(from, chosenThere);
     }

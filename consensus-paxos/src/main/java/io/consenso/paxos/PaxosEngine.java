@@ -228,6 +228,11 @@ final class PaxosEngine implements Engine<Message> {
     }
 
     @Override
+    public long replicatedIndex() {
+        return proposer.phase() instanceof Leading leading ? leading.replicatedIndex() : Long.MAX_VALUE;
+    }
+
+    @Override
     public void snapshotTaken(SnapshotMeta meta, long compactTo) {
         learner.taken(meta, compactTo);
     }

@@ -23,6 +23,8 @@ final class Peers {
         long heardAt;
         long round;
         long sentChosen;
+        /** The peer has said that it knows all slots up to here to be chosen. */
+        long chosen;
         /** The last slot for which the peer has voted. */
         long votedTo;
 
@@ -64,6 +66,15 @@ final class Peers {
             peers.put(id, peer);
         }
         return peer;
+    }
+
+    /** Returns the slot up to which all other members with data know what is chosen. */
+    long chosenByAll() {
+        return node.membership().members().keySet().stream()
+                .filter(id -> !id.equals(node.self()) && !node.isWitness(id))
+                .mapToLong(id -> contains(id) ? get(id).chosen : 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     boolean contains(PeerId id) {

@@ -135,6 +135,14 @@ final class Leader extends RaftRole {
         }
     }
 
+    long replicatedIndex() {
+        return replication.peers().stream()
+                .filter(peer -> !peer.isWitness() && !peer.isRemoved())
+                .mapToLong(PeerProgress::match)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     private void transfer(Stream<PeerProgress> candidates) {
         if (successor == null) {
             successor = candidates

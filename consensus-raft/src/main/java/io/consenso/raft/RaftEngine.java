@@ -282,6 +282,11 @@ final class RaftEngine implements Engine<Message> {
     }
 
     @Override
+    public long replicatedIndex() {
+        return role instanceof Leader leader ? leader.replicatedIndex() : Long.MAX_VALUE;
+    }
+
+    @Override
     public void snapshotTaken(SnapshotMeta meta, long compactTo) {
         snapshots.taken(meta, compactTo);
     }

@@ -108,6 +108,11 @@ public abstract class ForwardingEngine<M> implements Engine<M> {
     }
 
     @Override
+    public long replicatedIndex() {
+        return inner().replicatedIndex();
+    }
+
+    @Override
     public void persisted(long batch) {
         inner().persisted(batch);
     }

@@ -236,12 +236,14 @@ final class NodeCommand implements Callable<Integer> {
 
     private ReplicaOptions replicaOptions() {
         ReplicaOptions defaults = ReplicaOptions.defaults();
-        return defaults.toBuilder()
-                .snapshotEvery(
+        ReplicaOptions.Builder options = defaults.toBuilder();
+        if (trailingEntries != null) {
+            options.trailingEntries(trailingEntries);
+        }
+        return options.snapshotEvery(
                         snapshotEntries == null ? defaults.snapshotEntries() : snapshotEntries,
                         snapshotBytes == null ? defaults.snapshotBytes() : snapshotBytes,
                         defaults.snapshotInterval())
-                .trailingEntries(trailingEntries == null ? defaults.trailingEntries() : trailingEntries)
                 .version(version())
                 .libraryVersion(libraryVersion)
                 .compressSnapshots(compressSnapshots)

@@ -76,7 +76,7 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
     private long snapshotEntries = ReplicaOptions.defaults().snapshotEntries();
 
     @Option(names = "--trailing-entries", description = "Number of log entries to keep below a snapshot.")
-    private long trailingEntries = ReplicaOptions.defaults().trailingEntries();
+    private Long trailingEntries;
 
     private final CompletableFuture<Throwable> halt = new CompletableFuture<>();
 
@@ -138,10 +138,12 @@ final class NodeCommand implements Callable<Integer>, ReplicaListener {
 
     private ReplicaOptions options() {
         ReplicaOptions defaults = ReplicaOptions.defaults();
-        return defaults.toBuilder()
-                .servesClients(true)
+        ReplicaOptions.Builder options = defaults.toBuilder();
+        if (trailingEntries != null) {
+            options.trailingEntries(trailingEntries);
+        }
+        return options.servesClients(true)
                 .snapshotEvery(snapshotEntries, defaults.snapshotBytes(), defaults.snapshotInterval())
-                .trailingEntries(trailingEntries)
                 .build();
     }
 

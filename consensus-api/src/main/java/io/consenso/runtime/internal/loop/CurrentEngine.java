@@ -30,6 +30,7 @@ import io.consenso.runtime.internal.snapshot.SnapshotTrigger;
 import io.consenso.runtime.internal.snapshot.Snapshots;
 import io.consenso.runtime.proto.SnapshotChunk;
 import io.consenso.spi.MalformedFrameException;
+import io.consenso.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -247,7 +248,14 @@ public final class CurrentEngine<M> implements Duty {
      */
     public void snapshotTaken(SnapshotMeta meta, SnapshotTrigger.Kept kept) {
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
-        lane.submit(Reason.DUTY, () -> engine.snapshotTaken(meta, compactTo));
+        long stateBytes =
+                snapshots.store().latest().map(SnapshotStore.Stored::length).orElse(0L);
+        long bytesMax = kept.large()
+                .bytesMax(stateBytes, () -> context.storage().stateDisk().availableBytes());
+        lane.submit(Reason.DUTY, () -> {
+            long from = kept.large().from(bytesMax, engine.replicatedIndex());
+            engine.snapshotTaken(meta, Math.min(compactTo, from));
+        });
     }
 
     public void snapshotInstalled(SnapshotMeta meta) {

@@ -33,6 +33,7 @@ public final class SnapshotTrigger {
     private long appliedBytes;
     private Marks marks = Marks.at(Extent.NONE);
     private Marks marksBefore = marks;
+    private LogLengths lengths = LogLengths.EMPTY;
     private long snapshotLength;
     private long linkedBytes;
     private long sinceNanos;
@@ -109,6 +110,7 @@ public final class SnapshotTrigger {
         inProgress = true;
         marksBefore = marks;
         Extent applied = new Extent(appliedIndex, appliedBytes);
+        lengths = lengths.and(appliedIndex, appliedBytes);
         if (isOverdue()) {
             marks = Marks.at(applied);
         } else {
@@ -124,15 +126,17 @@ public final class SnapshotTrigger {
      *
      * @param trailingFrom the entries after this index always stay
      * @param servedFrom the entries after this index stay if a peer needs them
+     * @param large says what else stays if the snapshot turns out to be large
      */
-    public record Kept(long trailingFrom, long servedFrom) {}
+    public record Kept(long trailingFrom, long servedFrom, TrailingLog large) {}
 
     /** Returns what stays after the snapshot that has just begun. Assumes that recent entries have the same size. */
     public Kept kept() {
         Extent before = marksBefore.captured();
         long entryBytes = (appliedBytes - before.bytes()) / Math.max(1, appliedIndex - before.index());
         long trailing = Math.min(options.trailingEntries(), options.trailingBytesMax() / Math.max(1, entryBytes));
-        return new Kept(Math.max(0, appliedIndex - trailing), marks.keptFrom().index());
+        return new Kept(
+                Math.max(0, appliedIndex - trailing), marks.keptFrom().index(), new TrailingLog(options, lengths));
     }
 
     public boolean isInProgress() {
@@ -238,6 +242,7 @@ public final class SnapshotTrigger {
         snapshotLength = length;
         appliedIndex = index;
         appliedBytes = bytes;
+        lengths = LogLengths.EMPTY.and(index, bytes);
         marks = Marks.at(new Extent(index, bytes));
         marksBefore = marks;
         sinceNanos = nowNanos;

@@ -1,0 +1,130 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.tests.runtime.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Command;
+import io.consenso.PeerId;
+import io.consenso.StateMachine;
+import io.consenso.forwarding.ForwardingStorage;
+import io.consenso.spi.StateDisk;
+import io.consenso.tests.runtime.fixture.ClusterTest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests which log stays before the snapshot of a state of 16 MiB, of which 4 MiB are a quarter. */
+class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
+    private long availableBytes = Long.MAX_VALUE;
+    private int stateMebibytes = 16;
+
+    final class Large implements StateMachine {
+        private int restores;
+
+        @Override
+        public Bytes apply(Command command) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.write(new byte[stateMebibytes << 20]);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            in.transferTo(OutputStream.nullOutputStream());
+            restores++;
+        }
+    }
+
+    @Override
+    public Large machine(PeerId peer) {
+        return new Large();
+    }
+
+    @Override
+    public void forget() {}
+
+    private PeerId start() {
+        prepare(3, 1);
+        cluster.storage((node, storage) -> new ForwardingStorage(storage) {
+            @Override
+            public StateDisk stateDisk() {
+                return new StateDisk() {
+                    @Override
+                    public long availableBytes() {
+                        return availableBytes;
+                    }
+                };
+            }
+        });
+        return cluster.start().awaitLeader(SOON);
+    }
+
+    /** Writes 1,200 entries of this length, and takes a snapshot. */
+    private void write(PeerId leader, int length) {
+        String command = "x".repeat(length);
+        for (int i = 0; i < 1_200; i++) {
+            cluster.await(send(leader, command), SOON);
+        }
+        checkpoint(leader);
+        run(100);
+    }
+
+    private long kept(PeerId peer) {
+        return cluster.status(peer).snapshotIndex()
+                - node(peer).storage().log(GROUP).floor().index();
+    }
+
+    private long keptForAbsentMember(int length) {
+        PeerId leader = start();
+        cluster.crash(others(leader).get(0));
+        write(leader, length);
+        return kept(leader);
+    }
+
+    @Test
+    void aMemberThatMissedSomeCommandsFetchesNoState() {
+        PeerId leader = start();
+        PeerId absent = others(leader).get(0);
+        cluster.crash(absent);
+        write(leader, 8);
+        cluster.restart(absent);
+        cluster.awaitConverged(Duration.ofMinutes(1));
+
+        assertThat(cluster.machine(absent).restores).isZero();
+    }
+
+    @Test
+    void aQuarterOfTheStateStays() {
+        assertThat(keptForAbsentMember(3_700)).isBetween(1_080L, 1_120L);
+    }
+
+    @Test
+    void theLogGivesWayOnANearlyFullDisk() {
+        availableBytes = 100_000;
+        assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
+    }
+
+    @Test
+    void anExplicitOptionCountsAlthoughItHasTheDefaultValue() {
+        options.trailingEntries(1_000);
+        assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
+    }
+
+    @Test
+    void aSmallStateKeepsNoMore() {
+        stateMebibytes = 1;
+        assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
+    }
+}
