@@ -37,6 +37,11 @@ module io.consenso.api {
     exports io.consenso.internal.json to
             io.consenso.jackson2,
             io.consenso.jackson3;
+    exports io.consenso.internal.metrics to
+            io.consenso.micrometer,
+            io.consenso.storage.rocksdb;
+    exports io.consenso.internal.query to
+            io.consenso.storage.rocksdb;
     exports io.consenso.runtime;
     exports io.consenso.runtime.internal.wire to
             io.consenso.testkit;

@@ -33,12 +33,19 @@ public final class ReadMode {
     private final Optional<Duration> ageMax;
     private final boolean trustsLease;
     private final Optional<GroupIdentity> history;
+    private final Optional<Duration> timeout;
 
     private ReadMode(long indexMin, Optional<Duration> ageMax, boolean trustsLease) {
-        this(indexMin, ageMax, trustsLease, Optional.empty());
+        this(indexMin, ageMax, trustsLease, Optional.empty(), Optional.empty());
     }
 
-    private ReadMode(long indexMin, Optional<Duration> ageMax, boolean trustsLease, Optional<GroupIdentity> history) {
+    private ReadMode(
+            long indexMin,
+            Optional<Duration> ageMax,
+            boolean trustsLease,
+            Optional<GroupIdentity> history,
+            Optional<Duration> timeout) {
+        this.timeout = timeout;
         this.history = history;
         this.indexMin = indexMin;
         this.ageMax = ageMax;
@@ -62,7 +69,8 @@ public final class ReadMode {
     public static ReadMode atLeast(GroupPosition position) {
         return position.index() == 0
                 ? LOCAL
-                : new ReadMode(position.index(), Optional.empty(), false, Optional.of(position.identity()));
+                : new ReadMode(
+                        position.index(), Optional.empty(), false, Optional.of(position.identity()), Optional.empty());
     }
 
     /**
@@ -75,6 +83,28 @@ public final class ReadMode {
             throw new IllegalArgumentException("the age must not be negative: " + age);
         }
         return new ReadMode(0, Optional.of(age), false);
+    }
+
+    /**
+     * Returns this mode with a deadline of its own, in place of the {@code requestTimeout} of the replica or the client. When
+     * it passes, the query fails, and the next read of a {@code TableView} on its thread throws. A member of release 0.3 or
+     * older applies its own deadline to the query of a client.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
+    public ReadMode withTimeout(Duration limit) {
+        if (limit.isNegative() || limit.isZero()) {
+            throw new IllegalArgumentException("the timeout must be positive: " + limit);
+        }
+        // Differences of deadlines must not overflow.
+        Duration longest = Duration.ofNanos(Long.MAX_VALUE / 4);
+        return new ReadMode(
+                indexMin, ageMax, trustsLease, history, Optional.of(limit.compareTo(longest) > 0 ? longest : limit));
+    }
+
+    /** Returns the timeout of {@link #withTimeout}, or empty if the default applies. */
+    public Optional<Duration> timeout() {
+        return timeout;
     }
 
     /** Returns the index of the last log entry that the query must see. */
@@ -127,16 +157,21 @@ public final class ReadMode {
                 && indexMin == mode.indexMin
                 && ageMax.equals(mode.ageMax)
                 && trustsLease == mode.trustsLease
-                && history.equals(mode.history);
+                && history.equals(mode.history)
+                && timeout.equals(mode.timeout);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(indexMin, ageMax, trustsLease, history);
+        return Objects.hash(indexMin, ageMax, trustsLease, history, timeout);
     }
 
     @Override
     public String toString() {
+        return consistency() + timeout.map(limit -> ", within " + limit).orElse("");
+    }
+
+    private String consistency() {
         return trustsLease
                 ? "lease"
                 : ageMax.map(age -> "not older than " + age)

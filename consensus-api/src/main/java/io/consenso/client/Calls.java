@@ -193,6 +193,9 @@ final class Calls {
         call.question = OptionalLong.empty();
         call.isDeclined = false;
         call.awaitConfirmation(nowNanos);
+        if (call.request.getQuery().getTimeoutNanos() != 0) {
+            call.request.getQueryBuilder().setTimeoutNanos(Math.max(1, call.deadlineNanos - nowNanos));
+        }
         routes.send(call.sentTo.orElseThrow(), call.request);
     }
 

@@ -204,10 +204,11 @@ public final class Client implements GroupCalls, AutoCloseable {
             request.setIndexMin(mode.indexMin());
             mode.history().map(IdentityCodec::encode).ifPresent(request::setOfIndex);
         }
+        mode.timeout().ifPresent(timeout -> request.setTimeoutNanos(timeout.toNanos()));
         return call(
                 ClientRequest.newBuilder().setQuery(request),
                 Routes::any,
-                options.requestTimeout(),
+                mode.timeout().orElse(options.requestTimeout()),
                 answer -> valueOf(answer.reply(), mode));
     }
 

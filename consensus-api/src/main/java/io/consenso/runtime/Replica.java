@@ -27,6 +27,7 @@ import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.ViewableState;
 import io.consenso.engine.EngineFactory;
+import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.replica.RunningReplica;
 import io.consenso.spi.Host;
 import io.consenso.spi.Storage;
@@ -69,6 +70,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
     private final String group;
     private final RunningReplica running;
     private volatile boolean awaitsFounding;
+
+    static {
+        ReplicaFigures.findWith(replica -> ((Replica) replica).running.figures());
+    }
 
     Replica(Node node, String group, RunningReplica running) {
         this.node = node;
@@ -139,7 +144,7 @@ public final class Replica implements GroupCalls, AutoCloseable {
     /**
      * Runs a function on a view of a {@link ViewableState}, beside commands and other queries, and returns its result. The
      * view is valid until the function returns. The future fails like that of a query, or with the exception of the
-     * function. The deadline also counts while the function runs.
+     * function. The deadline also counts while the function runs; {@link ReadMode#withTimeout} sets another one.
      *
      * @param type the class of the views that the state machine returns
      */

@@ -7,6 +7,9 @@ import io.consenso.MigrationStatus;
 import io.consenso.PeerId;
 import io.consenso.Role;
 import io.consenso.Status;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.Replica;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -22,6 +25,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Publishes the state of a replica. The names are the same for all engines. Reading them never waits for the disk or
@@ -103,6 +107,9 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
                 "stopped",
                 "1 while the migration cannot advance",
                 status -> status.problem().isPresent() ? 1 : 0);
+        meters.latency("command.latency", "A sample of the commands that got a reply", ReplicaFigures::commands);
+        meters.latency("query.latency", "A sample of the queries that got an answer", ReplicaFigures::queries);
+        Stream.of(Metric.values()).forEach(meters::figure);
     }
 
     private long divergedIndex(Replica one) {
@@ -172,6 +179,34 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
                     .description(description)
                     .tags(tags)
                     .register(registry));
+        }
+
+        void latency(String name, String description, Function<ReplicaFigures, SampledLatency> value) {
+            added(FunctionTimer.builder(
+                            PREFIX + name,
+                            value.apply(ReplicaFigures.of(replica)),
+                            SampledLatency::count,
+                            sampled -> (double) sampled.totalNanos(),
+                            TimeUnit.NANOSECONDS)
+                    .description(description)
+                    .tags(tags)
+                    .register(registry));
+        }
+
+        /** A metric for which the replica has no value now is 0, so that sums over groups keep working. */
+        void figure(Metric metric) {
+            ToDoubleFunction<Replica> value = one -> {
+                double read = ReplicaFigures.of(one).read(metric);
+                return Double.isNaN(read) ? 0 : read;
+            };
+            if (metric.kind() == Metric.Kind.GAUGE) {
+                measure(metric.meter(), metric.description(), value);
+            } else {
+                added(FunctionCounter.builder(PREFIX + metric.meter(), replica, value)
+                        .description(metric.description())
+                        .tags(tags)
+                        .register(registry));
+            }
         }
 
         private void added(Meter meter) {

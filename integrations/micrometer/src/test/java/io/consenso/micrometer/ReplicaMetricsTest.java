@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.Bytes;
 import io.consenso.Command;
+import io.consenso.ConsensusException;
 import io.consenso.MigratingState;
 import io.consenso.PeerId;
+import io.consenso.client.Client;
+import io.consenso.client.ClientOptions;
 import io.consenso.forwarding.ForwardingState;
 import io.consenso.raft.Raft;
+import io.consenso.runtime.Replica;
 import io.consenso.runtime.ReplicaOptions;
 import io.consenso.testkit.machine.RegisterMachine;
 import io.consenso.testkit.simulation.SimulatedCluster;
+import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.testkit.simulation.Simulation;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -21,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +129,71 @@ class ReplicaMetricsTest {
 
             assertThat(values(names)).containsExactly(2.0, 3.0, 7.0, 1.0);
             assertThat(values("ready")).containsExactly(1.0);
+        }
+    }
+
+    private FunctionTimer timer(String name) {
+        return registry.get("consenso." + name + ".latency").functionTimer();
+    }
+
+    @Test
+    void everySixteenthRequestIsTimed() {
+        Replica replica = cluster.replica(leader).orElseThrow();
+        for (int i = 0; i < 33; i++) {
+            cluster.await(cluster.propose(leader, Bytes.EMPTY), Duration.ofSeconds(5));
+            cluster.await(cluster.node(leader).call(() -> replica.query(Bytes.EMPTY)), Duration.ofSeconds(5));
+        }
+        assertThat(List.of(timer("command"), timer("query"))).allSatisfy(timer -> {
+            assertThat(timer.count()).isEqualTo(3);
+            assertThat(timer.mean(TimeUnit.MILLISECONDS)).isBetween(0.01, 100.0);
+        });
+    }
+
+    @Test
+    void theStateInMemoryHasTheSizeOfItsSnapshot() {
+        assertThat(values("state.bytes", "rocksdb.memtable.bytes")).containsOnly(0.0);
+        cluster.await(cluster.checkpoint(leader), Duration.ofSeconds(5));
+        assertThat(values("state.bytes").get(0)).isPositive();
+    }
+
+    private static final class Rejecting extends ForwardingState {
+        Rejecting() {
+            super(new RegisterMachine());
+        }
+
+        @Override
+        public Bytes apply(Command command) {
+            throw new ConsensusException.Rejected("no");
+        }
+    }
+
+    @Test
+    void rejectionsAndRefusalsAreCountedAndCommandsOfClientsAreTimed() {
+        metrics.close();
+        try (var other = new Simulation(2)) {
+            SimulatedCluster<Rejecting> group = SimulatedCluster.of(other, Raft.engine(), 1, Rejecting::new)
+                    .options(ReplicaOptions.builder().servesClients(true).build())
+                    .start();
+            PeerId only = group.awaitLeader(Duration.ofSeconds(10));
+            new ReplicaMetrics(group.replica(only).orElseThrow(), "other", only).bindTo(registry);
+            SimulatedNode remote = group.node(PeerId.of("remote"));
+            remote.start();
+            other.run(Duration.ofMillis(1));
+            List<CompletableFuture<Bytes>> failing = List.of(
+                    group.propose(only, Bytes.EMPTY),
+                    remote.call(
+                            () -> Client.open(remote.transport(), group.name(), ClientOptions.defaults(), remote.host())
+                                    .propose(Bytes.EMPTY)),
+                    group.propose(
+                            only, Bytes.wrap(new byte[ReplicaOptions.defaults().commandBytesMax() + 1])));
+            other.run(Duration.ofSeconds(5));
+
+            assertThat(failing).allMatch(CompletableFuture::isCompletedExceptionally);
+            assertThat(registry.get("consenso.rejections").functionCounter().count())
+                    .isEqualTo(2);
+            assertThat(registry.get("consenso.refusals").functionCounter().count())
+                    .isEqualTo(1);
+            assertThat(timer("command").count()).isEqualTo(2);
         }
     }
 

@@ -14,6 +14,7 @@ import io.consenso.spi.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +30,7 @@ final class Answers {
     private final Proposals proposals;
     private final OwnSession own;
     private final RemoteSessions remote;
+    private final LongAdder rejections;
     private final ReplyGate gate;
     private final Runnable wake;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -40,6 +42,7 @@ final class Answers {
         proposals = requests.proposals();
         own = requests.session();
         remote = requests.remote();
+        rejections = requests.counts().rejections();
         this.gate = gate;
         this.wake = wake;
     }
@@ -106,6 +109,9 @@ final class Answers {
 
         /** Adds the reply to the last command of the session. */
         void add(Reply reply) {
+            if (reply.isRejection()) {
+                rejections.increment();
+            }
             part.add(reply);
             partBytes += reply.heapBytes();
             if (partBytes >= Reply.HELD_BYTES_MAX) {

@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
+import io.consenso.spi.Host;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class QueryRunner {
 
     private final LocalRequests requests;
     private final Reads reads;
+    private final Host host;
     private final Callbacks callbacks;
     private final BooleanSupplier isEnding;
     private final Consumer<Throwable> fault;
@@ -61,6 +63,7 @@ final class QueryRunner {
         parallel = views.map(all -> new ParallelQueries(context, all)).orElse(null);
         this.requests = requests;
         reads = requests.reads();
+        host = context.node().host();
         callbacks = context.callbacks();
         this.isEnding = isEnding;
         this.fault = fault;
@@ -117,6 +120,7 @@ final class QueryRunner {
 
     private void complete(Reads.Read read, Bytes reply) {
         if (!haltsForDisk(read)) {
+            read.measure(requests.counts().queries(), host);
             Surroundings.isolate(Reads.Read::complete, read, reply);
         }
     }

@@ -13,6 +13,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
+import io.consenso.internal.metrics.MetricSource;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
 import java.io.IOException;
@@ -35,6 +36,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<ViewableState> views;
     private final Optional<EffectSource> source;
     private final Optional<MigratingState> migrating;
+    private final Optional<MetricSource> metrics;
     private long changes;
 
     private SurroundedState(S state) {
@@ -43,6 +45,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         views = find(ViewableState.class).map(own -> index -> call(() -> own.view(index)));
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
+        metrics = find(MetricSource.class);
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -51,7 +54,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** The state is asked only once, so its features do not change. */
     public <T> Optional<T> feature(Class<T> type) {
-        return Stream.of(disk, views, source, migrating)
+        return Stream.of(disk, views, source, migrating, metrics)
                 .<Object>flatMap(Optional::stream)
                 .filter(type::isInstance)
                 .map(type::cast)

@@ -66,6 +66,9 @@ public final class ClientServer implements Transport.Receiver {
     /** Since when the commands of a client have found no room. */
     private final Map<PeerId, Long> pausedAtNanos = new ConcurrentHashMap<>();
 
+    /** The queries with a deadline of their own, which may be hours away. They end when their client leaves. */
+    private final Map<CompletableFuture<Bytes>, PeerId> timedQueries = new ConcurrentHashMap<>();
+
     public ClientServer(
             ReplicaContext context,
             ServedReplica replica,
@@ -141,6 +144,12 @@ public final class ClientServer implements Transport.Receiver {
         pausedAtNanos.remove(peer);
         room.forget(peer);
         sessions.disconnected(peer);
+        timedQueries.forEach((answer, client) -> {
+            if (client.equals(peer)) {
+                // If the client has returned and gets this, it repeats the query.
+                context.callbacks().fail(answer, new ConsensusException.Overloaded("the connection has ended"));
+            }
+        });
     }
 
     /** Releases the memory of a closed replica. */
@@ -271,6 +280,9 @@ public final class ClientServer implements Transport.Receiver {
                 || sent.getFirstSequence() > Long.MAX_VALUE / 2) {
             throw new MalformedFrameException("the commands of a client have invalid sequence numbers");
         }
+        if (frame.count() > 0) {
+            sessions.arrived(sent.getSession(), sent.getFirstSequence());
+        }
         return Optional.of(CommandBlock.of(
                 sent.getSession(), sent.getFloor(), sent.getFirstSequence(), sent.getAttempt(), encoded));
     }
@@ -279,9 +291,7 @@ public final class ClientServer implements Transport.Receiver {
         ClientRequest request = frame.request();
         try {
             return switch (request.getRequestCase()) {
-                case QUERY ->
-                    replica.query(frame.query(), mode(request.getQuery()), () -> room.requireForQuery(client))
-                            .thenApply(value -> answer(client, value));
+                case QUERY -> query(client, frame).thenApply(value -> answer(client, value));
                 case FEED -> feed.read(request.getFeed(), value -> answer(client, value));
                 case STATUS -> request.hasForwardTo() ? members.forward(request) : admin.execute(request);
                 default -> administer(client, request);
@@ -289,6 +299,18 @@ public final class ClientServer implements Transport.Receiver {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(new ConsensusException.ChangeRefused(ForeignText.reason(e)));
         }
+    }
+
+    private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame) {
+        ClientQuery query = frame.request().getQuery();
+        Runnable check = () -> room.requireForQuery(client);
+        if (query.getTimeoutNanos() == 0) {
+            return replica.query(frame.query(), mode(query), check);
+        }
+        ReadMode mode = mode(query).withTimeout(Duration.ofNanos(query.getTimeoutNanos()));
+        CompletableFuture<Bytes> answer = replica.query(frame.query(), mode, check);
+        timedQueries.put(answer, client);
+        return answer.whenComplete((value, failure) -> timedQueries.remove(answer));
     }
 
     private CompletableFuture<ClientReply.Builder> administer(PeerId client, ClientRequest request) {

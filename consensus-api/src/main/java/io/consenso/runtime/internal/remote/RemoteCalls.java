@@ -140,6 +140,7 @@ final class RemoteCalls {
 
     /** A change gets no refusal, because a repetition that is under way may still be executed. */
     private boolean refuse(Id id, ClientRequest request, boolean isOverloaded) {
+        sessions.counts().refusals().increment();
         if (!isChange(request)) {
             sessions.send(id.client(), refusal(isOverloaded).setId(id.number()));
         }

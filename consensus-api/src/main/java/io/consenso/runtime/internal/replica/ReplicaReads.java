@@ -22,6 +22,7 @@ import io.consenso.runtime.internal.remote.ServedReplica;
 import io.consenso.runtime.internal.request.HistoryQuery;
 import io.consenso.runtime.internal.request.LocalRequests;
 import io.consenso.runtime.internal.request.Reads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -64,22 +65,35 @@ final class ReplicaReads {
         try {
             kind.requireServes(context.self(), leader);
             if (mode.history().isPresent()) {
-                ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
+                long began = context.host().nanoTime();
                 return new HistoryQuery(context.identity(), mode.history().get(), query)
-                        .run(bytes -> query(bytes, atIndex, remoteCheck, function));
+                        .run(bytes -> query(bytes, atIndex(mode, began), remoteCheck, function));
             }
             long now = context.host().nanoTime();
-            Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, context.deadline(now));
+            long deadline =
+                    mode.timeout().isPresent() ? now + mode.timeout().get().toNanos() : context.deadline(now);
+            Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline);
             read.readWith(function);
+            read.began(now, mode.timeout().isPresent());
             if (remoteCheck != null || virtualCallers.tryEnter()) {
                 submit(read, mode, now);
             } else {
                 virtualCallers.add(query.length(), future, () -> submit(read, mode, now));
             }
         } catch (ConsensusException refused) {
+            requests.counts().failed(refused);
             future.completeExceptionally(refused);
         }
         return future;
+    }
+
+    /** Returns the mode without its history, and with the rest of its timeout. */
+    private ReadMode atIndex(ReadMode mode, long beganNanos) {
+        ReadMode atIndex = ReadMode.atLeast(mode.indexMin());
+        return mode.timeout()
+                .map(timeout -> timeout.toNanos() - (context.host().nanoTime() - beganNanos))
+                .map(left -> atIndex.withTimeout(Duration.ofNanos(Math.max(1, left))))
+                .orElse(atIndex);
     }
 
     private void submit(Reads.Read read, ReadMode mode, long nowNanos) {

@@ -23,6 +23,7 @@ import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
 import io.consenso.engine.Progress;
+import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.apply.ReplicationStyle;
 import io.consenso.runtime.internal.feed.FeedPage;
@@ -60,6 +61,7 @@ public final class RunningReplica implements ServedReplica {
     private final HealthCheck health;
     private final ReplicaReads reads;
     private final CheckCalls checks;
+    private final ReplicaFigures figures;
     private final Supplier<Optional<PeerId>> leader;
     private volatile Optional<String> advice = Optional.empty();
 
@@ -76,7 +78,12 @@ public final class RunningReplica implements ServedReplica {
         leader = () -> parts.loop.progress().leader();
         reads = new ReplicaReads(context, setup.kind(), parts, leader);
         checks = new CheckCalls(context, setup.kind(), parts);
+        figures = new ReplicaMeasures(parts, replication.state());
         parts.start(this);
+    }
+
+    public ReplicaFigures figures() {
+        return figures;
     }
 
     public CompletableFuture<Bytes> propose(Bytes command) {
@@ -95,6 +102,7 @@ public final class RunningReplica implements ServedReplica {
             }
             submit(command, future, deadline());
         } catch (ConsensusException refused) {
+            requests.counts().failed(refused);
             future.completeExceptionally(refused);
         }
         return future;

@@ -28,8 +28,14 @@ public record HistoryQuery(KnownIdentity identity, GroupIdentity history, Bytes 
         }
         // The entries up to the index may contain the id.
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        var unused = atIndex.apply(Reads.BARRIER)
-                .thenCompose(reached -> queryIfConfirmed(atIndex))
+        Function<Bytes, CompletableFuture<Bytes>> endingWithAnswer = bytes -> {
+            CompletableFuture<Bytes> step = atIndex.apply(bytes);
+            var unused = answer.whenComplete((reply, failure) -> step.cancel(false));
+            return step;
+        };
+        var unused = endingWithAnswer
+                .apply(Reads.BARRIER)
+                .thenCompose(reached -> queryIfConfirmed(endingWithAnswer))
                 .whenComplete((reply, failure) -> {
                     if (failure == null) {
                         answer.complete(reply);

@@ -28,6 +28,7 @@ public final class LocalRequests {
     private final OwnSession session;
     private final Reads reads;
     private final RemoteSessions remote;
+    private final RequestCounts counts = new RequestCounts();
     private final Consumer<Wake> loop;
 
     /** Whether and how the loop lane must run for a new request. */
@@ -89,11 +90,17 @@ public final class LocalRequests {
         MemoryBudget budget = context.node().budget();
         context.node().optionMemory().started(context);
         proposals = new Proposals(options.pendingCommandsMax(), options.pendingBytesMax(), budget, context.callbacks());
+        proposals.onSample(deadline ->
+                counts.commands().record(context.deadline(context.host().nanoTime()) - deadline));
         session = new OwnSession(
                 context.host().random().nextLong(), options.sessionTtl().toMillis());
         reads = new Reads(options.pendingCommandsMax(), budget, context.callbacks());
-        remote = new RemoteSessions(context);
+        remote = new RemoteSessions(context, counts);
         this.loop = loop;
+    }
+
+    public RequestCounts counts() {
+        return counts;
     }
 
     /** Returns the commands without a reply. */

@@ -5,6 +5,7 @@ package io.consenso.runtime.internal.request;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.PeerId;
+import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.node.BlockedCallbacks;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.request.LocalRequests.Wake;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,12 +71,19 @@ public final class Proposals {
     private Optional<ConsensusException.Halted> closed = Optional.empty();
     private volatile @Nullable Answers answering;
 
+    private LongConsumer sampled = deadlineNanos -> {};
+
     Proposals(int countMax, long bytesMax, MemoryBudget budget, Callbacks callbacks) {
         this.countMax = countMax;
         this.bytesMax = bytesMax;
         memory = new Prepaid(budget);
         this.callbacks = callbacks;
         watch = callbacks.blocked().newWatch();
+    }
+
+    /** Passes the deadline of some commands to the listener when they are answered. Call it before the first one. */
+    void onSample(LongConsumer listener) {
+        sampled = listener;
     }
 
     private static final class Pending {
@@ -335,6 +344,7 @@ public final class Proposals {
     public void answer(long first, List<Reply> replies) {
         Answers answers;
         Runnable sendMore;
+        long from;
         synchronized (this) {
             int skip = (int) Math.max(0, head - first);
             if (skip >= replies.size()) {
@@ -344,6 +354,7 @@ public final class Proposals {
                 // A session skips a command only if its owner's floor is higher, and then this replica has removed it.
                 throw new IllegalStateException("command " + head + " was skipped, but " + first + " is answered");
             }
+            from = head;
             answers = new Answers(
                     removeUpTo(Math.min(tail, first + replies.size())),
                     skip == 0 ? replies : replies.subList(skip, replies.size()));
@@ -354,6 +365,13 @@ public final class Proposals {
         }
         if (sendMore != null) {
             sendMore.run();
+        }
+        for (int i = 0; i < answers.commands.size(); i++) {
+            if (SampledLatency.isSampled(from + i)) {
+                sampled.accept(answers.commands.get(i).deadlineNanos);
+                // The others would measure nearly the same time.
+                break;
+            }
         }
         answers.complete(watch);
         answering = null;

@@ -10,8 +10,11 @@ import io.consenso.ReplicatedState;
 import io.consenso.StateView;
 import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
+import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.internal.query.RunningQuery;
 import io.consenso.runtime.internal.node.Callbacks;
 import io.consenso.runtime.internal.request.LocalRequests.Wake;
+import io.consenso.spi.Host;
 import io.consenso.spi.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,6 +65,10 @@ public final class Reads {
     // Guarded by this.
     private final Prepaid memory;
     private int localCount;
+    private long admitted;
+
+    /** The first deadline of the unanswered queries, if there are any. */
+    private long firstDeadlineNanos;
 
     /** Remote queries that have failed at their deadline, but that a blocked apply lane still holds. */
     private final MemoryBudget.Account overdue;
@@ -104,6 +111,9 @@ public final class Reads {
         private boolean hasLeft;
 
         private boolean isOverdue;
+        private long beganNanos;
+        private boolean hasOwnDeadline;
+        private boolean isSampled;
 
         /**
          * @param remoteCheck throws if the query should not run any more. A query that has one is limited by {@link
@@ -155,12 +165,30 @@ public final class Reads {
             function = reader;
         }
 
+        /** Notes when the query has arrived, and whether it has its own timeout. Call it before it is submitted. */
+        public void began(long nowNanos, boolean hasTimeout) {
+            beganNanos = nowNanos;
+            hasOwnDeadline = hasTimeout;
+        }
+
+        /** Records the latency of some of the queries. */
+        public void measure(SampledLatency latency, Host host) {
+            if (isSampled && !isBarrier()) {
+                latency.record(host.nanoTime() - beganNanos);
+            }
+        }
+
         /** Returns the answer of a view. */
         public Bytes runOn(StateView view) {
             if (remoteCheck != null) {
                 remoteCheck.run();
             }
-            return function == null ? view.query(query) : function.apply(view);
+            Function<StateView, Bytes> reader = function;
+            if (reader == null) {
+                return RunningQuery.run(future, () -> view.query(query));
+            }
+            // A function may have effects, such as an export. Only a deadline that it has asked for ends it.
+            return hasOwnDeadline ? RunningQuery.run(future, () -> reader.apply(view)) : reader.apply(view);
         }
 
         private boolean isRemote() {
@@ -249,8 +277,9 @@ public final class Reads {
      */
     synchronized boolean addLocal(Read read) {
         boolean wasWatched = isWatched;
+        boolean isEarlier = read.deadlineNanos - firstDeadlineNanos < 0;
         admit(read);
-        return !wasWatched;
+        return !wasWatched || isEarlier;
     }
 
     private void admit(Read read) {
@@ -268,9 +297,17 @@ public final class Reads {
             throw new ConsensusException.Overloaded("the state machine does not reach the queries of clients");
         }
         count.lazySet(count() + 1);
+        read.isSampled = SampledLatency.isSampled(++admitted);
+        noteDeadline(read, unanswered.isEmpty());
         unanswered.add(read);
         if (!isWatched) {
             isWatched = true;
+        }
+    }
+
+    private void noteDeadline(Read read, boolean isFirst) {
+        if (isFirst || read.deadlineNanos - firstDeadlineNanos < 0) {
+            firstDeadlineNanos = read.deadlineNanos;
         }
     }
 
@@ -311,7 +348,7 @@ public final class Reads {
         if (isRefused || !waiting.isEmpty()) {
             return askedAtNanos;
         }
-        return unanswered.isEmpty() ? Long.MAX_VALUE : unanswered.get(0).deadlineNanos;
+        return unanswered.isEmpty() ? Long.MAX_VALUE : firstDeadlineNanos;
     }
 
     /** Takes the new queries. The caller reads the clock afterwards, and passes that time to {@link #ask}. */
@@ -425,6 +462,7 @@ public final class Reads {
             boolean isDone = read.future.isDone();
             hasCancelled |= isDone && !read.hasLeft;
             if (!isDone || (!read.hasLeft && !read.isLate(nowNanos))) {
+                noteDeadline(read, kept == 0);
                 unanswered.set(kept++, read);
             } else if (read.completer != null) {
                 callbacks.blocked().suspect(() -> read.completer);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.PeerId;
+import io.consenso.internal.metrics.SampledLatency;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.IdentityCodec;
@@ -20,6 +21,7 @@ import io.consenso.spi.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that remote clients have opened on this leader. Sends them the results of their commands. Thread-safe.
@@ -35,6 +37,7 @@ public final class RemoteSessions {
     private static final int COPIED_BYTES_MAX = 192;
 
     private final ReplicaContext context;
+    private final RequestCounts counts;
 
     /** By the encoded request. The hash code of a message would load its descriptors, which delays each start. */
     private final Map<ByteString, Opening> opening = new ConcurrentHashMap<>();
@@ -60,14 +63,27 @@ public final class RemoteSessions {
         /** The entry of the last results. Apply lane only. */
         private long lastIndex;
 
+        /** How many frames with commands have arrived. A lost update only moves a sample. */
+        private long frames;
+
+        /** The command whose latency is being measured. */
+        private volatile @Nullable Sample sample;
+
         Owner(PeerId client, long nonceHigh) {
             this.client = client;
             this.nonceHigh = nonceHigh;
         }
     }
 
-    RemoteSessions(ReplicaContext context) {
+    private record Sample(long sequence, long arrivedNanos) {}
+
+    RemoteSessions(ReplicaContext context, RequestCounts counts) {
         this.context = context;
+        this.counts = counts;
+    }
+
+    public RequestCounts counts() {
+        return counts;
     }
 
     /** Answers the request when the log has opened or closed this session. A client has one session at a time. */
@@ -90,6 +106,14 @@ public final class RemoteSessions {
         }
         owner.reportsLosses = commands.getReportsLosses();
         return true;
+    }
+
+    /** Notes that commands of a session have arrived, beginning with this one. */
+    public void arrived(long session, long firstSequence) {
+        Owner owner = owners.get(session);
+        if (owner != null && SampledLatency.isSampled(++owner.frames) && owner.sample == null) {
+            owner.sample = new Sample(firstSequence, context.host().nanoTime());
+        }
     }
 
     public void opened(OpenSession request, long session) {
@@ -137,6 +161,11 @@ public final class RemoteSessions {
             return;
         }
         long next = session.lastSequence() + 1;
+        Sample sample = owner.sample;
+        if (sample != null && sample.sequence() < next) {
+            owner.sample = null;
+            counts.commands().record(context.host().nanoTime() - sample.arrivedNanos());
+        }
         int known = Math.max(fresh.size(), session.replyCount());
         boolean isNew = !fresh.isEmpty() && next - fresh.size() == block.first();
         boolean isFirst = index != owner.lastIndex || fresh.isEmpty();

@@ -1,0 +1,47 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.metrics;
+
+/**
+ * The numbers that a replica publishes beside its status. To add one, add a constant, and return its value from a {@link
+ * MetricSource}: {@code ReplicaMeasures} for the runtime, or the one that a state offers as a feature.
+ */
+public enum Metric {
+    STATE_BYTES(Kind.GAUGE, "state.bytes", "The size of the state in RocksDB, or else of the newest snapshot"),
+    REJECTIONS(Kind.COUNTER, "rejections", "Commands whose callers this replica has told of a rejection"),
+    REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once"),
+    MEMTABLE_BYTES(Kind.GAUGE, "rocksdb.memtable.bytes", "Rows that are not in a file yet"),
+    STALL_SECONDS(Kind.COUNTER, "rocksdb.stall.seconds", "For how long writes have waited for flushes and compactions"),
+    COMPACTIONS_RUNNING(Kind.GAUGE, "rocksdb.compaction.running", "Compactions in progress"),
+    COMPACTION_PENDING_BYTES(Kind.GAUGE, "rocksdb.compaction.pending.bytes", "What compactions must still rewrite"),
+    WRITTEN_BYTES(Kind.COUNTER, "rocksdb.written.bytes", "What flushes and compactions have written");
+
+    private final Kind kind;
+    private final String meter;
+    private final String description;
+
+    /** A counter only rises, but may begin again at 0. */
+    public enum Kind {
+        GAUGE,
+        COUNTER
+    }
+
+    Metric(Kind kind, String meter, String description) {
+        this.kind = kind;
+        this.meter = meter;
+        this.description = description;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** Returns the name of the meter, without the prefix. Once released, it stays. */
+    public String meter() {
+        return meter;
+    }
+
+    public String description() {
+        return description;
+    }
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Tells the views of a state in RocksDB when their query has ended. Exported only to that module. */
+@NullMarked
+package io.consenso.internal.query;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.replica;
+
+import io.consenso.ReplicatedState;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.MetricSource;
+import io.consenso.internal.metrics.ReplicaFigures;
+import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.runtime.internal.request.RequestCounts;
+import io.consenso.spi.SnapshotStore;
+import java.util.Optional;
+
+/** Reads the {@link Metric}s of a replica from its state, or else from its other parts. Thread-safe. */
+final class ReplicaMeasures extends ReplicaFigures {
+    private final ReplicaAssembly parts;
+    private final RequestCounts counts;
+    private final Optional<MetricSource> ofState;
+
+    ReplicaMeasures(ReplicaAssembly parts, ReplicatedState state) {
+        this.parts = parts;
+        counts = parts.requests.counts();
+        ofState = state.feature(MetricSource.class);
+    }
+
+    @Override
+    public double read(Metric metric) {
+        double value = ofState.isPresent() ? ofState.get().read(metric) : Double.NaN;
+        return Double.isNaN(value) ? ofRuntime(metric) : value;
+    }
+
+    private double ofRuntime(Metric metric) {
+        return switch (metric) {
+            case STATE_BYTES ->
+                parts.snapshots
+                        .store()
+                        .latest()
+                        .map(SnapshotStore.Stored::length)
+                        .orElse(0L)
+                        .doubleValue();
+            case REJECTIONS -> counts.rejections().doubleValue();
+            case REFUSALS -> counts.refusals().doubleValue();
+            default -> Double.NaN;
+        };
+    }
+
+    @Override
+    public SampledLatency commands() {
+        return counts.commands();
+    }
+
+    @Override
+    public SampledLatency queries() {
+        return counts.queries();
+    }
+}
