@@ -67,6 +67,16 @@ public final class RocksOptions {
         return set.cacheBytes;
     }
 
+    /** See {@link Builder#stateMemoryBytes}. */
+    public long stateMemoryBytes() {
+        return set.stateMemoryBytes;
+    }
+
+    /** See {@link Builder#stateFilesMax}. */
+    public int stateFilesMax() {
+        return set.stateFilesMax;
+    }
+
     public long journalBytesMax() {
         return set.journalBytesMax;
     }
@@ -166,6 +176,8 @@ public final class RocksOptions {
         private String cluster = "default";
         private boolean fsync = true;
         private long cacheBytes = 16 * MIB;
+        private long stateMemoryBytes = 112 * MIB;
+        private int stateFilesMax = 2_048;
         private long journalBytesMax = 256 * MIB;
         private long freeBytesMin = 64 * MIB;
         private boolean isFreeBytesMinSet;
@@ -196,9 +208,27 @@ public final class RocksOptions {
             return this;
         }
 
-        /** Sets the size of RocksDB's block cache, in bytes. It is outside the heap. Default: 16 MiB. */
+        /** Sets the size of the block cache for the log, in bytes. It is outside the heap. Default: 16 MiB. */
         public Builder cacheBytes(long bytes) {
             cacheBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Sets the memory outside the heap that all {@code RocksStateMachine}s of the node share for their cache and their
+         * memtables, in bytes. A state machine that overrides {@code memoryBytes()} has its own. Default: 112 MiB.
+         */
+        public Builder stateMemoryBytes(long bytes) {
+            stateMemoryBytes = bytes;
+            return this;
+        }
+
+        /**
+         * Sets about how many table files all {@code RocksStateMachine}s of the node keep open. Each may keep 12, whatever
+         * is set here, and at most about 500. Default: 2,048.
+         */
+        public Builder stateFilesMax(int files) {
+            stateFilesMax = files;
             return this;
         }
 
@@ -239,6 +269,8 @@ public final class RocksOptions {
                                 + "'");
             }
             requireAtLeast("cacheBytes", cacheBytes, MIB);
+            requireAtLeast("stateMemoryBytes", stateMemoryBytes, MIB);
+            requireAtLeast("stateFilesMax", stateFilesMax, 1);
             requireAtLeast("journalBytesMax", journalBytesMax, MIB / 4);
             requireAtLeast("freeBytesMin", freeBytesMin, 0);
             if (damageCheckInterval.isNegative()) {

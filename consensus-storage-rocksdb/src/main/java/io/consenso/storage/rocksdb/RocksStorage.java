@@ -10,6 +10,7 @@ import io.consenso.spi.SnapshotStore;
 import io.consenso.spi.StateDisk;
 import io.consenso.spi.Storage;
 import io.consenso.spi.StorageFullException;
+import io.consenso.storage.rocksdb.internal.budget.StateBudget;
 import io.consenso.storage.rocksdb.internal.directory.ClosedDirectory;
 import io.consenso.storage.rocksdb.internal.directory.Identity;
 import io.consenso.storage.rocksdb.internal.file.Refusals;
@@ -120,6 +121,7 @@ public final class RocksStorage implements Storage {
         writer = new LogWriter(directory, journal, pool, opened.mark(), table);
         groups = new GroupRegistry(directory, identity.storageId(), table, writer, budget, resources);
         groups.load();
+        resources.add(StateBudget.register(directory, options));
         reclaimer = resources.add(
                 new Reclaimer(budget, pool, opened.database(), new Reclaimed(), "consenso-space-" + self));
         reclaimer.start();

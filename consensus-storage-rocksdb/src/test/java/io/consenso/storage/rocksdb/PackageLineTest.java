@@ -25,7 +25,17 @@ class PackageLineTest extends PackageLineContract {
     private static final String INTERNAL = STORAGE + ".internal";
 
     private static final List<String> LINE = List.of(
-            "file", "directory", "space", "format", "journal", "table", "snapshot", "group", "upkeep", "opening");
+            "file",
+            "budget",
+            "directory",
+            "space",
+            "format",
+            "journal",
+            "table",
+            "snapshot",
+            "group",
+            "upkeep",
+            "opening");
 
     /** Public types that cannot move, and that count as a part of the first package. */
     private static final Class<?>[] BASE = {

@@ -34,6 +34,7 @@ final class ColumnFamilies {
     private final WriteOptions writes;
     private final Map<String, Table<?, ?>> tables;
     private final Map<ReadOptions, Map<String, Family>> pinned = new ConcurrentHashMap<>();
+    private final SharedDatabase shared;
     private volatile Map<String, Family> current;
 
     /** Their files stay until their handles are closed. Guarded by this. */
@@ -78,6 +79,12 @@ final class ColumnFamilies {
             found.put(isTable ? table : shadowOf(table), new Family(stored, family.getValue()));
         }
         current = Map.copyOf(found);
+        shared = new SharedDatabase(db, options, this::handles);
+        shared.countFiles();
+    }
+
+    SharedDatabase shared() {
+        return shared;
     }
 
     static String shadowOf(String table) {
@@ -181,7 +188,7 @@ final class ColumnFamilies {
         dropped.removeIf(family -> {
             boolean isUnused = pinned.values().stream().noneMatch(families -> families.containsValue(family));
             if (isUnused) {
-                family.handle().close();
+                shared.close(family.handle());
             }
             return isUnused;
         });

@@ -2,12 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.storage.rocksdb.internal.budget.MemtableLimit;
+import io.consenso.storage.rocksdb.internal.budget.SharedFiles;
+import io.consenso.storage.rocksdb.internal.budget.SharedMemory;
+import io.consenso.storage.rocksdb.internal.budget.StateBudget;
 import io.consenso.storage.rocksdb.internal.file.TableFormat;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -19,7 +27,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 
 /** Creates the options of a {@link StateDatabase}, and owns their native objects. */
 final class NativeSettings implements AutoCloseable {
@@ -27,22 +34,25 @@ final class NativeSettings implements AutoCloseable {
 
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
     private final RocksStateMachine<?, ?, ?, ?> machine;
-    private final long memtableBytes;
-    private final long bufferBytes;
+    private final Path directory;
+    private final SharedMemory memory;
+    private final SharedMemory.Natives shared;
+    private final SharedFiles files;
     private final BlockBasedTableConfig blocks;
+    private int fileLimit;
+    private boolean limitsOwnMemtables;
+    private boolean limitsOwnFiles;
 
-    NativeSettings(RocksStateMachine<?, ?, ?, ?> machine) {
-        long memoryBytes = machine.memoryBytes();
-        if (memoryBytes < MIB) {
-            throw new IllegalArgumentException("memoryBytes() must be at least 1 MiB, but is " + memoryBytes);
-        }
+    NativeSettings(RocksStateMachine<?, ?, ?, ?> machine, Path directory) {
         this.machine = machine;
-        // A capture flushes the memtables while commands wait, so they stay small.
-        memtableBytes = Math.min(memoryBytes / 4, 32 * MIB);
-        bufferBytes = Math.min(memoryBytes / 32, 4 * MIB);
+        this.directory = directory;
+        StateBudget budget = StateBudget.find(directory);
+        files = budget.files();
+        memory = overridesMemoryBytes(machine) ? ownMemory(machine.memoryBytes()) : budget.memory();
+        shared = memory.acquire();
         // Indexes and filters grow with the state. In parts and in the cache, they take bounded memory.
         blocks = TableFormat.portable()
-                .setBlockCache(keep(new LRUCache(memoryBytes - memtableBytes)))
+                .setBlockCache(shared.cache())
                 .setFilterPolicy(keep(new BloomFilter(10)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
@@ -52,8 +62,50 @@ final class NativeSettings implements AutoCloseable {
                 .setBlockSize(8 << 10);
     }
 
+    private static boolean overridesMemoryBytes(RocksStateMachine<?, ?, ?, ?> machine) {
+        try {
+            for (Class<?> type = machine.getClass(); type != RocksStateMachine.class; type = type.getSuperclass()) {
+                if (Stream.of(type.getDeclaredMethods())
+                        .anyMatch(
+                                method -> method.getName().equals("memoryBytes") && method.getParameterCount() == 0)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (NoClassDefFoundError e) {
+            // Some other method names a class that is missing. The inherited method returns 128 MiB.
+            return machine.memoryBytes() != 128 * MIB;
+        }
+    }
+
+    private static SharedMemory ownMemory(long bytes) {
+        if (bytes < MIB) {
+            throw new IllegalArgumentException("memoryBytes() must be at least 1 MiB, but is " + bytes);
+        }
+        return new SharedMemory(bytes, bytes / 4);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
     long bufferBytes() {
-        return bufferBytes;
+        return memory.memtableBytesOfOne() / 8;
+    }
+
+    /** Returns what limits the memtables, unless the application has set a limit in {@link #database}. */
+    Optional<MemtableLimit> memtableLimit() {
+        return limitsOwnMemtables ? Optional.empty() : Optional.of(memory.memtables());
+    }
+
+    /** Does the same for the open files. */
+    Optional<SharedFiles> sharedFiles() {
+        return limitsOwnFiles ? Optional.empty() : Optional.of(files);
+    }
+
+    /** Returns the value of {@code max_open_files} in {@link #database}. */
+    int fileLimit() {
+        return fileLimit;
     }
 
     <T extends AbstractNativeReference> T keep(T object) {
@@ -61,11 +113,13 @@ final class NativeSettings implements AutoCloseable {
         return object;
     }
 
-    DBOptions database(boolean isNew) {
+    DBOptions database(boolean isNew) throws IOException {
         DBOptions options = keep(new DBOptions())
-                .setDbWriteBufferSize(memtableBytes)
+                .setDbWriteBufferSize(memory.memtableBytesOfOne())
                 .setMaxBackgroundJobs(3)
-                .setMaxOpenFiles(512)
+                .setMaxOpenFiles(SharedFiles.LIMIT_MAX)
+                // Each shard keeps at least one file open.
+                .setTableCacheNumshardbits(2)
                 .setSkipStatsUpdateOnDbOpen(true)
                 // Each capture copies the manifest.
                 .setMaxManifestFileSize(MIB)
@@ -78,7 +132,8 @@ final class NativeSettings implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
-        machine.tuneDatabase(options);
+        TuningCheck.tuneDatabase(machine, options, directory);
+        share(options);
         return options.setCreateIfMissing(isNew)
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)
@@ -87,10 +142,28 @@ final class NativeSettings implements AutoCloseable {
                 .setAvoidFlushDuringShutdown(true);
     }
 
+    private void share(DBOptions options) {
+        limitsOwnMemtables =
+                options.writeBufferManager() != null || options.dbWriteBufferSize() != memory.memtableBytesOfOne();
+        if (!limitsOwnMemtables) {
+            options.setWriteBufferManager(shared.charging());
+        }
+        limitsOwnFiles = options.maxOpenFiles() != SharedFiles.LIMIT_MAX;
+        if (!limitsOwnFiles) {
+            options.setMaxOpenFiles(files.limit());
+        }
+        fileLimit = options.maxOpenFiles();
+    }
+
     /** Returns a column family. The application tunes only those that it names. */
     ColumnFamilyDescriptor family(String name, @Nullable Table<?, ?> table) {
-        ColumnFamilyOptions options = keep(withInsertHints())
-                .setWriteBufferSize(memtableBytes / 2)
+        TuningCheck.TableOptions options;
+        try (ColumnFamilyOptions hinted = withInsertHints()) {
+            options = keep(new TuningCheck.TableOptions(hinted));
+        }
+        options.setWriteBufferSize(memory.memtableBytesOfOne() / 2)
+                // Each table with rows takes at least one block. The default is up to 1 MiB.
+                .setArenaBlockSize(16 << 10)
                 .setMaxWriteBufferNumber(3)
                 .setLevelCompactionDynamicLevelBytes(true)
                 // The files of level 0 are small, and each compaction of them rewrites the whole level below.
@@ -102,7 +175,7 @@ final class NativeSettings implements AutoCloseable {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(blocks);
         if (table != null) {
-            machine.tuneTable(table, options);
+            TuningCheck.tuneTable(machine, table, options);
         }
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);
@@ -122,5 +195,6 @@ final class NativeSettings implements AutoCloseable {
         while (!natives.isEmpty()) {
             natives.pop().close();
         }
+        memory.release();
     }
 }

@@ -123,8 +123,14 @@ record ConsensoProperties(
      *
      * @param memoryBytesMax Memory for the queues of all groups and connections. By default, a third of the heap.
      * @param connectionsMax How many connections may be open. By default, derived from the limit of open files.
+     * @param stateMemoryBytes Memory outside the heap that all state machines in RocksDB share. By default, 112 MB.
+     * @param stateFilesMax How many table files all state machines in RocksDB keep open. By default, 2048.
      */
-    record Node(@Nullable DataSize memoryBytesMax, @Nullable Integer connectionsMax) {}
+    record Node(
+            @Nullable DataSize memoryBytesMax,
+            @Nullable Integer connectionsMax,
+            @Nullable DataSize stateMemoryBytes,
+            @Nullable Integer stateFilesMax) {}
 
     /**
      * The options of each replica.

@@ -82,6 +82,10 @@ final class MemberGroups extends Groups {
                 () -> PathText.parse(Objects.requireNonNull(properties.data()).strip()));
         RocksOptions.Builder storage = RocksOptions.builder().cluster(properties.cluster());
         StartFailure.checking("consenso.cluster", storage::build);
+        Optional.ofNullable(properties.node().stateMemoryBytes())
+                .ifPresent(size -> storage.stateMemoryBytes(size.toBytes()));
+        Optional.ofNullable(properties.node().stateFilesMax()).ifPresent(storage::stateFilesMax);
+        StartFailure.checking("consenso.node", storage::build);
         storageCustomizers.orderedStream().forEach(customizer -> customizer.customize(storage));
         NettyOptions.Builder network = peers.network();
         PropertyText.text("consenso.listen", properties.listen())

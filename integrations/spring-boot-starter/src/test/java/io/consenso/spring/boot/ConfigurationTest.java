@@ -67,6 +67,8 @@ class ConfigurationTest {
             consenso.request-timeout=-1s               | consenso.request-timeout is invalid
             consenso.request-timeout=0s                | requestTimeout must be positive
             consenso.node.memory-bytes-max=1KB         | consenso.node is invalid
+            consenso.node.state-memory-bytes=1KB       | stateMemoryBytes must be at least
+            consenso.node.state-files-max=0            | stateFilesMax must be at least
             consenso.coordination.lease=1ms            | consenso.coordination.lease is invalid
             consenso.tls.bundle=any                    | would not be encrypted
             consenso.client.addresses=a=127.0.0.1:7000 | consenso.client.addresses is invalid: leave out the id

@@ -1,0 +1,195 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import static io.consenso.storage.rocksdb.state.ScriptedMachine.A;
+import static io.consenso.storage.rocksdb.state.ScriptedMachine.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.Codec;
+import io.consenso.PeerId;
+import io.consenso.internal.metrics.Metric;
+import io.consenso.internal.metrics.MetricSource;
+import io.consenso.storage.rocksdb.RocksOptions;
+import io.consenso.storage.rocksdb.RocksStorage;
+import io.consenso.storage.rocksdb.internal.budget.StateBudget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyOptions;
+
+/** Tests state machines in one storage, whose budget allows 1.5 MiB of memtables in all, and 1.1 MiB for one. */
+@Tag("process")
+class SharedBudgetTest {
+    private static final int KIB = 1 << 10;
+
+    @TempDir
+    Path directory;
+
+    private final List<ScriptedMachine> opened = new ArrayList<>();
+    private RocksStorage storage;
+
+    @BeforeEach
+    void openStorage() throws IOException {
+        RocksOptions.Builder options = RocksOptions.builder().fsync(false).stateFilesMax(30);
+        storage = RocksStorage.open(
+                directory, PeerId.of("a"), options.stateMemoryBytes(4 << 20).build());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        opened.forEach(ScriptedMachine::close);
+        storage.close();
+    }
+
+    private Path live(int number) {
+        return storage.stateDirectory("g").orElseThrow().resolve("live-" + number);
+    }
+
+    private ScriptedMachine open(ScriptedMachine machine) throws IOException {
+        machine.open(live(opened.size()));
+        opened.add(machine);
+        return machine;
+    }
+
+    private static void write(ScriptedMachine machine, Table<Bytes, Bytes> table, int kibibytes) {
+        for (int i = 0; i < kibibytes; i++) {
+            byte[] value = new byte[KIB];
+            SplittableRandom random = new SplittableRandom();
+            random.nextBytes(value);
+            machine.run(tables -> tables.put(table, Bytes.ofLong(random.nextLong()), Bytes.wrap(value)));
+        }
+        machine.view(1).release();
+    }
+
+    private static double read(ScriptedMachine machine, Metric metric) {
+        return machine.feature(MetricSource.class).orElseThrow().read(metric);
+    }
+
+    private List<Path> files(int number, String part) throws IOException {
+        try (Stream<Path> all = Files.list(live(number))) {
+            return all.filter(file -> file.getFileName().toString().contains(part))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void theMemtablesOfAllMachinesStayWithinTheBudget() throws IOException {
+        for (int i = 0; i < 12; i++) {
+            write(open(new ScriptedMachine(B)), B, 400);
+        }
+        assertThat(opened.stream()
+                        .mapToDouble(machine -> read(machine, Metric.MEMTABLE_BYTES))
+                        .sum())
+                .isBetween(800.0 * KIB, 2.4 * KIB * KIB);
+        assertThat(opened).allMatch(machine -> read(machine, Metric.STATE_BYTES) >= 400 * KIB);
+    }
+
+    @Test
+    void aMachineThatAsksForMemoryHasItsOwn() throws IOException {
+        ScriptedMachine own = open(new ScriptedMachine(B) {
+            @Override
+            protected long memoryBytes() {
+                return super.memoryBytes();
+            }
+        });
+        write(own, B, 4_000);
+        write(open(new ScriptedMachine(B)), B, 4_000);
+
+        assertThat(read(own, Metric.MEMTABLE_BYTES)).isGreaterThan(4_000.0 * KIB);
+        assertThat(files(0, ".sst")).isEmpty();
+        assertThat(files(1, ".sst")).isNotEmpty();
+    }
+
+    @Test
+    void manyTablesWithFewRowsCreateNoFiles() throws IOException {
+        List<Table<Bytes, Bytes>> tables = IntStream.range(0, 32)
+                .mapToObj(i -> Table.of("t" + i, Codec.BYTES, Codec.BYTES))
+                .toList();
+        ScriptedMachine machine = open(new ScriptedMachine(tables.toArray(Table<?, ?>[]::new)));
+        for (int round = 0; round < 10; round++) {
+            tables.forEach(table -> write(machine, table, 2));
+        }
+        assertThat(read(machine, Metric.WRITTEN_BYTES)).isZero();
+
+        machine.capture(directory.resolve("captured"));
+        assertThat(files(0, ".sst")).hasSize(32);
+        assertThat(read(machine, Metric.WRITTEN_BYTES)).isBetween(600.0 * KIB, 800.0 * KIB);
+    }
+
+    @Test
+    void theFilesOfOneMachineLowerTheLimitOfAnother() throws IOException {
+        for (int number = 0; number < 2; number++) {
+            ScriptedMachine machine = open(new ScriptedMachine(A) {
+                @Override
+                protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                    options.setDisableAutoCompactions(true);
+                }
+            });
+            assertThat(fileLimit(0)).isEqualTo("max_open_files=512");
+            for (int i = 0; i < 16; i++) {
+                machine.run(tables -> tables.put(A, "k", "v"));
+                machine.capture(directory.resolve("captured-" + number + "-" + i));
+            }
+        }
+        assertThat(List.of(fileLimit(0), fileLimit(1))).containsOnly("max_open_files=20");
+
+        opened.get(1).close();
+        assertThat(fileLimit(0)).isEqualTo("max_open_files=512");
+    }
+
+    private String fileLimit(int number) throws IOException {
+        List<Path> options = files(number, "OPTIONS");
+        return Files.readAllLines(options.get(options.size() - 1)).stream()
+                .filter(line -> line.contains("max_open_files"))
+                .findFirst()
+                .orElseThrow()
+                .strip();
+    }
+
+    @Test
+    void machinesOpenAndCloseWhileOthersFlushThem() {
+        List<CompletableFuture<Void>> all = IntStream.range(0, 4)
+                .mapToObj(number ->
+                        CompletableFuture.runAsync(() -> openWriteAndClose(number), task -> new Thread(task).start()))
+                .toList();
+        all.forEach(CompletableFuture::join);
+    }
+
+    private void openWriteAndClose(int number) {
+        for (int round = 0; round < 3; round++) {
+            ScriptedMachine machine = new ScriptedMachine(B);
+            try {
+                machine.open(live(10 * number + round));
+                write(machine, B, 1_500);
+                machine.query = view -> String.valueOf(view.scan(B.all()).count());
+                assertThat(machine.query(Bytes.EMPTY).toUtf8()).isEqualTo("1500");
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            } finally {
+                machine.close();
+            }
+        }
+    }
+
+    @Test
+    void aClosedStorageHasNoBudget() throws IOException {
+        Path live = live(0);
+        assertThat(StateBudget.find(live).memory().bytes()).isEqualTo(4 << 20);
+        storage.close();
+        assertThat(StateBudget.find(live).memory().bytes()).isEqualTo(112 << 20);
+    }
+}
