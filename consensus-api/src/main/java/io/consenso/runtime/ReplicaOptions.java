@@ -111,13 +111,8 @@ public final class ReplicaOptions {
         return set.trailingEntries;
     }
 
-    /**
-     * Returns whether neither {@link #trailingEntries} nor {@link #trailingBytesMax} was set.
-     *
-     * @hidden Only the runtime needs it.
-     */
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that Javadoc allows the tag "hidden" on methods
-    public boolean hasDefaultTrailing() {
+    /** Returns whether neither {@link #trailingEntries} nor {@link #trailingBytesMax} was set. */
+    boolean hasDefaultTrailing() {
         return set.hasDefaultTrailing;
     }
 

@@ -105,6 +105,7 @@ final class ReplicaSettings {
                 version,
                 formWithout,
                 replaceLostStorage,
+                options.hasDefaultTrailing(),
                 callbacks,
                 new KnownIdentity(),
                 new Obstacles(host));

@@ -250,8 +250,11 @@ public final class CurrentEngine<M> implements Duty {
         long compactTo = Math.min(kept.trailingFrom(), snapshots.server().servedIndex(kept.servedFrom()));
         long stateBytes =
                 snapshots.store().latest().map(SnapshotStore.Stored::length).orElse(0L);
-        long bytesMax = kept.large()
-                .bytesMax(stateBytes, () -> context.storage().stateDisk().availableBytes());
+        long bytesMax = context.hasDefaultTrailing()
+                ? kept.large()
+                        .bytesMax(
+                                stateBytes, () -> context.storage().stateDisk().availableBytes())
+                : 0;
         lane.submit(Reason.DUTY, () -> {
             long from = kept.large().from(bytesMax, engine.replicatedIndex());
             engine.snapshotTaken(meta, Math.min(compactTo, from));

@@ -15,6 +15,7 @@ import java.util.Set;
  * What all parts of a replica share.
  *
  * @param version the version that this replica supports
+ * @param hasDefaultTrailing whether the application has left open how much log stays before a snapshot
  */
 public record ReplicaContext(
         NodeResources node,
@@ -24,6 +25,7 @@ public record ReplicaContext(
         Version version,
         Set<PeerId> formWithout,
         boolean replaceLostStorage,
+        boolean hasDefaultTrailing,
         Callbacks callbacks,
         KnownIdentity identity,
         Obstacles obstacles) {

@@ -25,7 +25,7 @@ public final class TrailingLog {
 
     /** Returns how many bytes of log may stay before a snapshot of this length. May read the free space of the disk. */
     public long bytesMax(long stateBytes, LongSupplier availableBytes) {
-        if (!options.hasDefaultTrailing() || stateBytes < STATE_BYTES_MIN) {
+        if (stateBytes < STATE_BYTES_MIN) {
             return 0;
         }
         long quarter = Math.min(stateBytes, availableBytes.getAsLong()) / 4;

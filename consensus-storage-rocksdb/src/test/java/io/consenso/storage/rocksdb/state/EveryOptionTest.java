@@ -13,6 +13,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,7 +102,7 @@ class EveryOptionTest {
         }
         MetricSource metrics = machine.feature(MetricSource.class).orElseThrow();
         for (int i = 0; i < 10_000 && metrics.read(Metric.COMPACTIONS_RUNNING) > 0; i++) {
-            Thread.yield();
+            LockSupport.parkNanos(100_000);
         }
         machine.run(tables -> tables.delete(A, "a"));
         assertThat(machine.rows()).isEqualTo("b=" + CAPTURES);

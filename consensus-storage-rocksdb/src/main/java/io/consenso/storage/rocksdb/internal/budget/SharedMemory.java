@@ -25,7 +25,11 @@ public final class SharedMemory {
     private @Nullable Natives natives;
     private int users;
 
-    /** @param charging takes the size of the memtables from the cache, and never flushes them */
+    /**
+     * The objects for the options of a database.
+     *
+     * @param charging takes the size of the memtables from the cache, and never flushes them
+     */
     public record Natives(Cache cache, WriteBufferManager charging) {}
 
     /** @param bytesOfOne the part for the memtables of one database */

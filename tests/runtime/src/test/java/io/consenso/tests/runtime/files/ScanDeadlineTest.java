@@ -23,9 +23,11 @@ import io.consenso.testkit.simulation.SimulatedNode;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests scans that take 30 s, while the default deadline is 10 s and only one query runs at a time. */
+@Tag("process")
 class ScanDeadlineTest extends ClusterTest<ScanDeadlineTest.Slow> {
     private static final Table<Long, Long> ROWS = Table.of("rows", Codec.LONG, Codec.LONG);
     private static final Bytes SCAN = Bytes.ofUtf8("scan");

@@ -8,13 +8,19 @@ import io.consenso.Bytes;
 import io.consenso.Command;
 import io.consenso.PeerId;
 import io.consenso.StateMachine;
+import io.consenso.engine.Engine;
+import io.consenso.engine.EngineFactory;
 import io.consenso.forwarding.ForwardingStorage;
 import io.consenso.spi.StateDisk;
+import io.consenso.testkit.engine.ForwardingEngine;
 import io.consenso.tests.runtime.fixture.ClusterTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which log stays before the snapshot of a state of 16 MiB, of which 4 MiB are a quarter. */
@@ -105,24 +111,56 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
         assertThat(cluster.machine(absent).restores).isZero();
     }
 
+    private <M> EngineFactory<M> noting(EngineFactory<M> factory, Map<PeerId, Engine<?>> engines) {
+        return ForwardingEngine.around(factory, (boot, engine) -> {
+            engines.put(boot.self(), engine);
+            return engine;
+        });
+    }
+
     @Test
+    void aLeaderKnowsWhatItsSlowestMemberHas() {
+        Map<PeerId, Engine<?>> engines = new HashMap<>();
+        prepare(3, 1, noting(engine(), engines));
+        PeerId leader = cluster.start().awaitLeader(SOON);
+        PeerId absent = others(leader).get(0);
+        cluster.await(send(leader, "a"), SOON);
+        run(1_000);
+        long before = cluster.status(leader).commitIndex();
+        cluster.crash(absent);
+        cluster.await(send(leader, "b"), SOON);
+        run(1_000);
+        assertThat(engines.get(leader).replicatedIndex()).isEqualTo(before);
+        assertThat(engines.get(others(leader).get(1)).replicatedIndex()).isEqualTo(Long.MAX_VALUE);
+
+        cluster.restart(absent);
+        run(2_000);
+        assertThat(engines.get(leader).replicatedIndex())
+                .isEqualTo(cluster.status(leader).commitIndex());
+    }
+
+    @Test
+    @Tag("long")
     void aQuarterOfTheStateStays() {
         assertThat(keptForAbsentMember(3_700)).isBetween(1_080L, 1_120L);
     }
 
     @Test
+    @Tag("long")
     void theLogGivesWayOnANearlyFullDisk() {
         availableBytes = 100_000;
         assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
     }
 
     @Test
+    @Tag("long")
     void anExplicitOptionCountsAlthoughItHasTheDefaultValue() {
         options.trailingEntries(1_000);
         assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
     }
 
     @Test
+    @Tag("long")
     void aSmallStateKeepsNoMore() {
         stateMebibytes = 1;
         assertThat(keptForAbsentMember(8)).isEqualTo(1_000);
