@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.storage.rocksdb.state;
 
+import io.consenso.internal.metrics.MetricSource;
 import io.consenso.storage.rocksdb.NativeLibrary;
 import io.consenso.storage.rocksdb.internal.file.NativePath;
 import java.io.IOError;
@@ -111,7 +112,7 @@ final class StateDatabase {
     static StateDatabase open(Path directory, Map<String, Table<?, ?>> tables, RocksStateMachine<?, ?, ?, ?> machine)
             throws IOException {
         NativeLibrary.require(directory);
-        var options = new NativeSettings(machine);
+        var options = new NativeSettings(machine, directory);
         try {
             return new StateDatabase(directory, tables, options);
         } catch (RocksDBException e) {
@@ -222,7 +223,7 @@ final class StateDatabase {
                     bytes += rows.get(until++).heapBytes();
                 }
                 try (WriteBatch batch = BatchEncoder.encode(id, rows.subList(from, until))) {
-                    db.write(writes, batch);
+                    families.shared().write(writes, batch, bytes);
                 }
                 ranges.readerOf(handle).follow(rows.subList(from, until));
                 uncapturedBytes += bytes;
@@ -316,6 +317,7 @@ final class StateDatabase {
             }
             flush(true);
             LiveFiles.capture(db, directory, target);
+            families.shared().countFiles();
             return true;
         });
     }
@@ -337,6 +339,10 @@ final class StateDatabase {
         }
     }
 
+    MetricSource metrics() {
+        return families.shared();
+    }
+
     Optional<IOException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -356,6 +362,7 @@ final class StateDatabase {
             if (!isClosed) {
                 ranges.stop();
                 isClosed = true;
+                families.shared().leave();
                 snapshots.keySet().forEach(this::release);
                 db.close();
                 options.close();
