@@ -43,6 +43,8 @@ module io.consenso.api {
     exports io.consenso.internal.query to
             io.consenso.storage.rocksdb;
     exports io.consenso.runtime;
+    exports io.consenso.runtime.internal.time to
+            io.consenso.testkit;
     exports io.consenso.runtime.internal.wire to
             io.consenso.testkit;
     exports io.consenso.spi;

@@ -10,6 +10,8 @@ public enum Metric {
     STATE_BYTES(Kind.GAUGE, "state.bytes", "The size of the state in RocksDB, or else of the newest snapshot"),
     REJECTIONS(Kind.COUNTER, "rejections", "Commands whose callers this replica has told of a rejection"),
     REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once"),
+    TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),
+    TIMER_FAILURES(Kind.COUNTER, "timer.failures", "Timers whose command has thrown on this replica"),
     MEMTABLE_BYTES(Kind.GAUGE, "rocksdb.memtable.bytes", "Rows that are not in a file yet"),
     STALL_SECONDS(Kind.COUNTER, "rocksdb.stall.seconds", "For how long writes have waited for flushes and compactions"),
     COMPACTIONS_RUNNING(Kind.GAUGE, "rocksdb.compaction.running", "Compactions in progress"),

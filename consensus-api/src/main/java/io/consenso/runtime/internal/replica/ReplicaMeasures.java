@@ -40,6 +40,9 @@ final class ReplicaMeasures extends ReplicaFigures {
                         .doubleValue();
             case REJECTIONS -> counts.rejections().doubleValue();
             case REFUSALS -> counts.refusals().doubleValue();
+            case TIMERS -> (double) parts.apply.features().time().timers().count();
+            case TIMER_FAILURES ->
+                (double) parts.apply.features().time().failures().count();
             default -> Double.NaN;
         };
     }
