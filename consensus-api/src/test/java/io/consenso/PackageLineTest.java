@@ -33,6 +33,8 @@ class PackageLineTest {
             "io.consenso.internal",
             "io.consenso.internal.calls",
             "io.consenso.internal.json",
+            "io.consenso.internal.metrics",
+            "io.consenso.internal.query",
             "io.consenso.engine.proto..",
             "io.consenso.engine",
             "io.consenso.engine.parts..",
