@@ -14,6 +14,8 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /** Reads and deletes ranges in all column families of a {@link StateDatabase}, which holds its lock during each call. */
@@ -50,7 +52,15 @@ final class StoredRanges {
     /** Writes a range tombstone, in a time that does not depend on the rows below it. */
     void delete(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
         byte[] upper = range.upper == null ? endOf(family, range) : range.upper;
-        db.deleteRange(family, writes, range.lower, upper);
+        try {
+            db.deleteRange(family, writes, range.lower, upper);
+        } catch (RocksDBException e) {
+            Status status = e.getStatus();
+            if (status == null || status.getCode() != Status.Code.NotSupported) {
+                throw e;
+            }
+            deleteEachRow(family, range);
+        }
         readerOf(family).followDeletion(range);
         if (compactions.isWorthwhile(family, range.lower, upper)) {
             var pin = new ReadOptions();
@@ -65,6 +75,20 @@ final class StoredRanges {
                 db.flush(flush.setWaitForFlush(false).setAllowWriteStall(true), family);
             }
         }
+    }
+
+    /** RocksDB refuses range tombstones if the application has set a row cache. That would halt all replicas. */
+    private void deleteEachRow(ColumnFamilyHandle family, KeyRange range) throws RocksDBException {
+        Portion portion = Portion.NONE;
+        do {
+            portion = Portion.read(db, family, latest, portion.rest(range), Integer.MAX_VALUE, false);
+            List<Row> deletions = portion.rows().stream()
+                    .map(row -> new Row(row.getKey(), null))
+                    .toList();
+            try (WriteBatch batch = BatchEncoder.encode(family.getID(), deletions)) {
+                db.write(writes, batch);
+            }
+        } while (portion.end() == Portion.End.OF_PORTION && !portion.rest(range).isEmpty());
     }
 
     /** Returns a key above all rows of a range without an end. Few tables have a row, or a deleted one, where it reads. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.DBOptions;
+import org.rocksdb.LRUCache;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
@@ -183,6 +184,29 @@ class DeletedRowsTest {
 
         assertThat(Thread.getAllStackTraces().values().stream().flatMap(Stream::of))
                 .noneMatch(frame -> frame.getMethodName().equals("compactRange"));
+    }
+
+    @Test
+    void aRangeIsDeletedAlthoughRocksDbRefusesThatWithARowCache() throws IOException {
+        try (var cache = new LRUCache(1 << 20)) {
+            ScriptedMachine machine = builds.open(new ScriptedMachine(B) {
+                @Override
+                protected void tuneDatabase(DBOptions options) {
+                    options.setRowCache(cache);
+                }
+            });
+            machine.run(tables -> IntStream.range(0, 5_000).forEach(i -> tables.put(B, Bytes.ofLong(i), Bytes.EMPTY)));
+
+            machine.run(
+                    tables -> tables.deleteRange(B.all().from(Bytes.ofLong(1)).descending()));
+
+            machine.run(tables -> {
+                assertThat(tables.scan(B.all())).hasSize(1);
+                assertThat(IntStream.range(0, 5_000)
+                                .filter(i -> tables.get(B, Bytes.ofLong(i)).isPresent()))
+                        .containsExactly(0);
+            });
+        }
     }
 
     private ScriptedMachine withLargeTable(Path live) throws IOException {
