@@ -14,12 +14,13 @@ import org.slf4j.Logger;
 
 /**
  * Records which indexes are complete. A <em>mark</em> in the default family has the definition of an index. An index gets
- * it from a migration or while its table is empty, and loses it before the table can change without the index. Marks are
- * not part of the digest or of a stream.
+ * it from a migration or while its table is empty. It is <em>revoked</em> before the table can change without the index,
+ * and the next build that declares that index fills it again. Marks are not part of the digest or of a stream.
  */
 final class IndexMarks {
     private static final Logger LOG = ForeignText.logger(RocksStateMachine.class);
     private static final String PREFIX = "i";
+    private static final String REVOKED = "revoked ";
     private static final int SAMPLE_ROWS = 8;
 
     private final IndexedBatch batch;
@@ -28,49 +29,79 @@ final class IndexMarks {
         this.batch = batch;
     }
 
-    /** Makes all marks invalid. */
     void revokeAll() {
         revoke("");
     }
 
-    /** An invalid mark stays, so that {@link #keepOnly} finds the entries. */
     private void revoke(String familyPrefix) {
-        read(familyPrefix).keySet().forEach(family -> set(family, ""));
+        read(familyPrefix).forEach(this::revoke);
+    }
+
+    private void revoke(String family, String mark) {
+        if (!mark.startsWith(REVOKED)) {
+            set(family, REVOKED + mark);
+        }
     }
 
     /** Follows the last part of a migration. */
     void follow(MigrationLayout layout) {
         layout.drops().forEach(table -> revoke(TableIndex.familyPrefix(table)));
+        layout.drops().forEach(family -> batch.put(StateDatabase.OWN_FAMILY, key(family), null));
         layout.passes().forEach(pass -> revoke(TableIndex.familyPrefix(pass.target())));
         layout.passes().stream()
                 .filter(MigrationLayout.Pass::fillsIndex)
                 .forEach(pass -> set(pass.target(), pass.definition()));
     }
 
-    /** Removes all other indexes, and returns those of the given ones that are not complete. Saves the batch. */
+    /** Empties all other indexes, and returns those of the given ones that need a migration. Saves the batch. */
     Set<TableIndex<?, ?, ?>> keepOnly(List<TableIndex<?, ?, ?>> indexes) {
         Map<String, String> marks = read("");
         Set<TableIndex<?, ?, ?>> incomplete = new HashSet<>();
         for (TableIndex<?, ?, ?> index : indexes) {
-            if (index.definition().equals(marks.remove(index.family()))) {
+            String mark = marks.remove(index.family());
+            if (index.definition().equals(mark)) {
                 continue;
             }
             if (isEmpty(index.table().name())) {
-                batch.deleteRange(index.family(), KeyRange.ALL);
-                set(index.family(), index.definition());
+                fill(index);
+            } else if ((REVOKED + index.definition()).equals(mark)) {
+                LOG.warn("The index {} is filled again, because a build without it has run", index);
+                fill(index);
             } else {
                 incomplete.add(index);
             }
         }
-        for (String family : marks.keySet()) {
+        marks.forEach((family, mark) -> {
             if (!isEmpty(family)) {
                 LOG.warn("The index {} is removed, because this build does not declare it for this version", family);
+                batch.deleteRange(family, KeyRange.ALL);
             }
-            batch.deleteRange(family, KeyRange.ALL);
-            batch.put(StateDatabase.OWN_FAMILY, key(family), null);
-        }
+            revoke(family, mark);
+        });
         batch.save();
         return incomplete;
+    }
+
+    /** The save points do not disturb the scan, because the table does not change. */
+    private void fill(TableIndex<?, ?, ?> index) {
+        Table<?, ?> table = index.table();
+        batch.deleteRange(index.family(), KeyRange.ALL);
+        batch.save();
+        batch.scan(table.name(), KeyRange.ALL).forEach(row -> {
+            byte[] entry = index.entryOf(row.getKey(), row.getValue());
+            if (entry == null) {
+                return;
+            }
+            byte[] other = index.isUnique() ? batch.get(index.family(), entry) : null;
+            if (other != null) {
+                throw new IllegalStateException("a build without the unique index " + index + " has given the rows "
+                        + table.decodeKey(other) + " and " + table.decodeKey(row.getKey())
+                        + " the same key; change or delete one of them with that build");
+            }
+            batch.put(index.family(), entry, row.getKey());
+            batch.save();
+        });
+        set(index.family(), index.definition());
     }
 
     /** Compares both ends of a table and of its index, which finds most changes of the functions. */

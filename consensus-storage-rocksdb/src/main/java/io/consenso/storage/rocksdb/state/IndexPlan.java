@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -74,21 +75,26 @@ final class IndexPlan {
         List<MigrationStep> all = new ArrayList<>();
         for (MigrationStep step : ofVersion) {
             TableIndex<?, ?, ?> index = step.filledIndex();
-            if (index == null) {
-                all.add(step);
-            } else if (!declares(index)) {
+            if (index == null ? dropsUndeclared(step) : !declares(index)) {
                 throw new IllegalArgumentException(step + " uses an index that was not passed to the constructor");
-            } else if (!names(ofVersion, index.table().name())) {
+            } else if (index == null || !names(ofVersion, index.table().name())) {
                 all.add(step);
             }
         }
         for (TableIndex<?, ?, ?> index : indexesOf(version)) {
             writerOf(all, index.table().name()).ifPresent(writer -> {
-                all.set(all.indexOf(writer), writer.withoutDuplicates());
-                all.add(writer.thenIndex(index));
+                all.set(all.indexOf(writer), writer.checkedFor(index));
+                all.add(MigrationStep.index(version, index, Objects.requireNonNull(writer.source())));
             });
         }
         return all;
+    }
+
+    /** Without the index, this build would differ from the former one before the version rises. */
+    private boolean dropsUndeclared(MigrationStep step) {
+        String target = step.target().name();
+        return TableIndex.isFamily(target)
+                && declared.stream().noneMatch(index -> index.family().equals(target));
     }
 
     private static Optional<MigrationStep> writerOf(List<MigrationStep> steps, String table) {

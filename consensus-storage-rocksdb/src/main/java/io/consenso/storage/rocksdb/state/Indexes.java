@@ -61,9 +61,8 @@ final class Indexes {
 
     private void requireComplete(TableIndex<?, ?, ?> index) {
         if (incomplete.contains(index)) {
-            throw new IllegalStateException("the index " + index + " lacks rows of its table: it is new, it has other"
-                    + " fields, or a build without it has run; declare MigrationStep.index for a version above "
-                    + version);
+            throw new IllegalStateException("the index " + index + " lacks rows of its table, because it is new or has"
+                    + " other fields; declare MigrationStep.index for a version above " + version);
         }
     }
 

@@ -125,9 +125,16 @@ public final class MigrationStep {
      * <p>If two rows have the same key in a unique index, the migration stops until a command changes one of them.
      */
     public static MigrationStep index(int version, TableIndex<?, ?, ?> index) {
-        Table<?, ?> table = index.table();
-        return new MigrationStep(version, table, table, true, (key, value) -> List.of(new Row(key, value)))
-                .thenIndex(index);
+        return index(version, index, index.table());
+    }
+
+    /** @param source the table of the index, or the source of the step that replaces it */
+    static MigrationStep index(int version, TableIndex<?, ?, ?> index, Table<?, ?> source) {
+        BiFunction<byte[], byte[], List<Row>> entries = (key, value) -> {
+            byte[] entry = index.entryOf(key, value);
+            return entry == null ? List.of() : List.of(new Row(entry, key));
+        };
+        return new MigrationStep(version, source, Table.raw(index.family()), false, entries, index, index.isUnique());
     }
 
     /** Returns a step that removes an index. Earlier versions still keep it, so pass it to the constructor. */
@@ -135,25 +142,16 @@ public final class MigrationStep {
         return drop(version, Table.raw(index.family()));
     }
 
-    /** Returns a step that fills an index with the entries of the rows that this one derives. */
-    MigrationStep thenIndex(TableIndex<?, ?, ?> filled) {
-        BiFunction<byte[], byte[], List<Row>> entries = function.andThen(rows -> {
-            List<Row> derived = new ArrayList<>();
-            for (Row row : rows) {
-                byte[] entry = filled.entryOf(row.key, Objects.requireNonNull(row.value));
-                if (entry != null) {
-                    derived.add(new Row(entry, row.key));
-                }
-            }
-            return derived;
+    /**
+     * Returns a copy for a target with this index. It stops at a row that the index cannot take, while a corrected function
+     * can still convert that row. No row may replace another, whose entries would stay in the index.
+     */
+    MigrationStep checkedFor(TableIndex<?, ?, ?> ofTarget) {
+        BiFunction<byte[], byte[], List<Row>> checked = function.andThen(rows -> {
+            rows.forEach(row -> ofTarget.entryOf(row.key, Objects.requireNonNull(row.value)));
+            return rows;
         });
-        return new MigrationStep(
-                version, source, Table.raw(filled.family()), false, entries, filled, filled.isUnique());
-    }
-
-    /** Returns a copy in which no row replaces another, whose entries would stay in an index. */
-    MigrationStep withoutDuplicates() {
-        return new MigrationStep(version, source, target, keepsKeys, function, index, !keepsKeys);
+        return new MigrationStep(version, source, target, keepsKeys, checked, index, !keepsKeys);
     }
 
     /** Checks the steps of a state machine with these tables, and groups them. */

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +31,22 @@ final class PartBuilder {
     private final int rowsMax;
     private final Fields out = new Fields();
 
-    /** The source of each key that a pass without duplicates has derived in this part. A key follows its pass. */
-    private final Map<Bytes, byte[]> claimed = new HashMap<>();
+    /** The rows that this part has for each source key. */
+    private final Map<PassKey, List<Row>> added = new HashMap<>();
+
+    /** The source of each key that a pass without duplicates has derived in this part. */
+    private final Map<PassKey, byte[]> claimed = new HashMap<>();
 
     /** Null if this part begins the migration. */
     private @Nullable RunningMigration continued;
 
     private int rows;
+
+    private record PassKey(int pass, Bytes key) {
+        PassKey(int pass, byte[] key) {
+            this(pass, Bytes.wrap(key));
+        }
+    }
 
     PartBuilder(StateDatabase database, IndexedBatch batch, int version, List<MigrationStep> steps, int rowsMax) {
         this.database = database;
@@ -98,7 +108,7 @@ final class PartBuilder {
             RunningMigration.DirtyKey dirty = keys.next();
             byte[] value = sourceValue(dirty.pass(), dirty.key());
             Fields record = new Fields().number(RunningMigration.DIRTY_ROW).number(dirty.pass());
-            if (!tryAdd(record, dirty.pass(), dirty.key(), value)) {
+            if (!tryAdd(record, dirty.pass(), dirty.key(), () -> derive(dirty.pass(), dirty.key(), value))) {
                 return false;
             }
             cursor.dirty--;
@@ -115,8 +125,9 @@ final class PartBuilder {
             while (keys.hasNext()) {
                 byte[] key = keys.next();
                 Fields record = new Fields().number(RunningMigration.SWEPT_ROW).number(sweep.number());
-                // A later command may have written the key again.
-                if (!tryAdd(record, sweep.pass(), key, sourceValue(sweep.pass(), key))) {
+                // If a later command has written the key again, it was dirty, and has its new rows by now.
+                List<Row> kept = sourceValue(sweep.pass(), key) == null ? List.of() : derivedRows(sweep.pass(), key);
+                if (!tryAdd(record, sweep.pass(), key, () -> kept)) {
                     return false;
                 }
             }
@@ -141,7 +152,8 @@ final class PartBuilder {
                 .iterator();
         while (unread.hasNext()) {
             Map.Entry<byte[], byte[]> row = unread.next();
-            if (!tryAdd(new Fields().number(RunningMigration.READ_ROW), cursor.pass, row.getKey(), row.getValue())) {
+            Fields record = new Fields().number(RunningMigration.READ_ROW);
+            if (!tryAdd(record, cursor.pass, row.getKey(), () -> derive(cursor.pass, row.getKey(), row.getValue()))) {
                 return false;
             }
             cursor.afterRow(row.getKey());
@@ -151,11 +163,39 @@ final class PartBuilder {
         return true;
     }
 
-    private boolean tryAdd(Fields record, int pass, byte[] key, byte @Nullable [] value) {
+    /**
+     * An index of a replaced table takes the rows that the migration has for that table. Running the function again could
+     * give other rows, for example in a corrected build.
+     */
+    private List<Row> derive(int pass, byte[] key, byte @Nullable [] value) {
+        if (value == null) {
+            return List.of();
+        }
+        MigrationStep step = passes.get(pass);
+        TableIndex<?, ?, ?> index = step.filledIndex();
+        for (int writer = 0; index != null && writer < pass; writer++) {
+            if (passes.get(writer).target().name().equals(index.table().name())) {
+                return derivedRows(writer, key).stream()
+                        .flatMap(row -> step.derive(row.key, Objects.requireNonNull(row.value)).stream())
+                        .toList();
+            }
+        }
+        return step.derive(key, value);
+    }
+
+    /** Returns the rows that a source key has after the records so far. */
+    private List<Row> derivedRows(int pass, byte[] key) {
+        List<Row> inThisPart = added.get(new PassKey(pass, key));
+        return inThisPart != null
+                ? inThisPart
+                : Objects.requireNonNull(continued).shadow(pass).rowsOf(key);
+    }
+
+    private boolean tryAdd(Fields record, int pass, byte[] key, Supplier<List<Row>> derivation) {
         if (rows == rowsMax) {
             return false;
         }
-        List<Row> derived = value == null ? List.of() : passes.get(pass).derive(key, value);
+        List<Row> derived = derivation.get();
         if (passes.get(pass).refusesDuplicates()) {
             requireNoDuplicates(pass, key, derived);
         }
@@ -165,6 +205,7 @@ final class PartBuilder {
             return false;
         }
         out.raw(record.toArray());
+        added.put(new PassKey(pass, key), derived);
         rows++;
         return true;
     }
@@ -177,20 +218,27 @@ final class PartBuilder {
         derived.forEach(row -> requireOnlySource(pass, key, row));
     }
 
-    /** An earlier claim does not count if a command has changed its row since. That row is checked when its turn comes. */
     private void requireOnlySource(int pass, byte[] key, Row row) {
         MigrationStep step = passes.get(pass);
-        byte[] inThisPart =
-                claimed.put(Bytes.wrap(new Fields().number(pass).raw(row.key).toArray()), key);
+        byte[] inThisPart = claimed.put(new PassKey(pass, row.key), key);
         Stream<byte[]> earlier =
                 continued == null ? Stream.empty() : continued.shadow(pass).claimants(row.key);
         for (byte[] other :
                 Stream.concat(Stream.ofNullable(inThisPart), earlier).toList()) {
-            byte[] value = Arrays.equals(other, key) ? null : sourceValue(pass, other);
-            if (value != null && step.derive(other, value).contains(row)) {
+            if (!Arrays.equals(other, key) && stillClaims(pass, other, row)) {
                 throw new IllegalStateException(step + " derives the same key from the rows " + step.describe(other)
                         + " and " + step.describe(key) + "; change or delete one of them");
             }
         }
+    }
+
+    /** An earlier claim does not count if a command has changed its row since. That row is checked when its turn comes. */
+    private boolean stillClaims(int pass, byte[] source, Row row) {
+        List<Row> inThisPart = added.get(new PassKey(pass, source));
+        if (inThisPart != null) {
+            return inThisPart.contains(row);
+        }
+        return sourceValue(pass, source) != null
+                && !Objects.requireNonNull(continued).isDirty(pass, source);
     }
 }

@@ -232,18 +232,25 @@ final class RunningMigration {
                         .map(row -> Sweep.read(row.getValue()));
     }
 
+    boolean isDirty(int pass, byte[] key) {
+        return batch.get(ColumnFamilies.WORK, mark(pass, key)) != null;
+    }
+
+    /** The key of an index moves to the end of the queue, so that it follows the key of the pass that writes its table. */
     private void setDirty(int pass, byte[] key, boolean isDirty) {
         byte[] mark = mark(pass, key);
-        boolean wasDirty = batch.get(ColumnFamilies.WORK, mark) != null;
-        if (isDirty && !wasDirty) {
+        boolean wasDirty = isDirty(pass, key);
+        boolean keepsPlace = wasDirty && isDirty && !layout.passes().get(pass).fillsIndex();
+        if (wasDirty && !keepsPlace) {
+            unmark(mark);
+        }
+        if (isDirty && !keepsPlace) {
             batch.put(ColumnFamilies.WORK, mark, Bytes.ofLong(cursor.tail).toArray());
             batch.put(
                     ColumnFamilies.WORK,
                     queued(cursor.tail++),
                     new Fields().number(pass).bytes(key).toArray());
             cursor.dirty++;
-        } else if (wasDirty && !isDirty) {
-            unmark(mark);
         }
     }
 

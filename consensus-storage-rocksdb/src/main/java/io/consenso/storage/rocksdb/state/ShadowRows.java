@@ -45,6 +45,17 @@ final class ShadowRows {
         return (keepsKeys ? batch.get(shadow, source) : batch.get(ColumnFamilies.WORK, keysOf(source))) != null;
     }
 
+    /** Returns the rows that are derived from this key. */
+    List<Row> rowsOf(byte[] source) {
+        if (keepsKeys) {
+            byte[] value = batch.get(shadow, source);
+            return value == null ? List.of() : List.of(new Row(source, value));
+        }
+        return storedKeys(source).stream()
+                .map(row -> new Row(row.key, batch.get(ColumnFamilies.WORK, claim(row.key, source))))
+                .toList();
+    }
+
     /** Returns the source keys in a range from which a pass that makes new keys has derived anything. */
     Stream<byte[]> sourcesIn(KeyRange range) {
         byte[] prefix = keysOf(new byte[0]);

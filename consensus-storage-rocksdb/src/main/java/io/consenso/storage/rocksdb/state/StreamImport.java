@@ -26,7 +26,14 @@ final class StreamImport implements TableLoader {
         if (!Thread.currentThread().equals(owner)) {
             throw new IllegalStateException("the tables can be filled only during readSnapshot, and on its thread");
         }
-        List<Indexes.Change> changes = indexes.changes(batch, table.name(), encodedKey, encodedValue);
+        List<Indexes.Change> changes;
+        try {
+            changes = indexes.changes(batch, table.name(), encodedKey, encodedValue);
+        } catch (RuntimeException e) {
+            // Unlike a command, a stream has no sender that knows the row.
+            throw new IllegalArgumentException(
+                    "the row " + key + " of " + table + " does not fit its indexes: " + e.getMessage(), e);
+        }
         batch.put(table.name(), encodedKey, encodedValue);
         changes.forEach(change -> batch.put(change.family(), change.entry().key, change.entry().value));
         batch.save();

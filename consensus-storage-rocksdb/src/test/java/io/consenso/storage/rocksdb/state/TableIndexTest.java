@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -88,16 +89,29 @@ class TableIndexTest {
     }
 
     @Test
-    void anIndexThatABuildHasLeftOutOrChangedIsRefused() throws IOException {
-        ScriptedMachine first = filled(with(BY_VALUE));
-        ScriptedMachine older = builds.restart(first, without());
+    void anIndexReturnsAfterABuildThatHasLeftItOut() throws IOException {
+        ScriptedMachine first = filled(with(UNIQUE));
+        ScriptedMachine withoutTable = builds.restart(first, new ScriptedMachine());
+        ScriptedMachine older = builds.restart(builds.restart(first, without()), without());
         older.run(tables -> tables.put(A, "4", "w"));
 
-        assertThatThrownBy(() -> builds.restart(older, with(BY_VALUE))).hasMessageContaining("lacks rows");
+        assertThat(keys(builds.restart(withoutTable, with(UNIQUE)), UNIQUE)).containsExactly("3", "2", "1");
+        assertThat(keys(builds.restart(older, with(UNIQUE)), UNIQUE)).containsExactly("4", "3", "2", "1");
+        assertThat(keys(builds.stream(older, with(UNIQUE)), UNIQUE)).containsExactly("4", "3", "2", "1");
+
+        older.run(tables -> tables.put(A, "5", "x"));
+        assertThatThrownBy(() -> builds.restart(older, with(UNIQUE))).hasMessageContaining("the rows 3 and 5");
+        assertThatThrownBy(() -> builds.stream(older, with(UNIQUE)))
+                .hasMessageContaining("the row " + Bytes.ofUtf8("5") + " of a");
+    }
+
+    @Test
+    void aChangedIndexIsRefused() throws IOException {
+        ScriptedMachine first = filled(with(BY_VALUE));
+
         assertThatThrownBy(() -> builds.restart(first, with(UNIQUE))).hasMessageContaining("lacks rows");
         assertThatThrownBy(() -> builds.restart(first, with(BY_VALUE.onlyIf("x"::equals))))
                 .hasMessageContaining("do not fit the functions");
-        assertThat(keys(builds.stream(older, with(BY_VALUE)), BY_VALUE)).containsExactly("4", "3", "2", "1");
     }
 
     @Test
@@ -107,9 +121,10 @@ class TableIndexTest {
         first.run(tables -> tables.deleteRange(A.all()));
         Path capture = builds.capture(first);
         putAsReleasedBuild(capture);
+        ScriptedMachine next = builds.open(capture, with(BY_VALUE));
 
-        assertThatThrownBy(() -> builds.open(capture, with(BY_VALUE))).hasMessageContaining("lacks rows");
-        assertThat(builds.open(capture, without()).rows()).isEqualTo("k=v");
+        assertThat(next.rows()).isEqualTo("k=v");
+        assertThat(keys(next, BY_VALUE)).containsExactly("k");
     }
 
     private static void putAsReleasedBuild(Path directory) throws RocksDBException {
@@ -146,6 +161,53 @@ class TableIndexTest {
             assertThatThrownBy(() -> keys(machine, BY_VALUE)).hasMessageContaining("[code=NO_INDEX]");
         }
         assertThat(keys(replacing, byKey)).containsExactly("1", "2", "3");
+        assertThatThrownBy(() -> builds.restart(dropping, with(BY_VALUE))).hasMessageContaining("lacks rows");
+    }
+
+    @Test
+    void aDroppedIndexMustStayInTheConstructor() {
+        assertThatThrownBy(() -> builds.open(Builds.machine(List.of(A), List.of(), MigrationStep.drop(2, UNIQUE))))
+                .hasMessage("drop(2, a#i) uses an index that was not passed to the constructor");
+    }
+
+    @Test
+    void anIndexHasTheRowsThatACorrectedBuildDoesNotConvertAgain() throws IOException {
+        TableIndex<Integer, String, String> byNumber = A.index("i", int.class, value -> Integer.parseInt(value, 36));
+        ScriptedMachine wrong = filled(
+                with(byNumber, MigrationStep.convert(2, A, A, (key, value) -> key.equals("3") ? "?" : value + "1")));
+        assertThatThrownBy(() -> IntStream.range(0, 9).forEach(part -> advance(wrong, 1)))
+                .hasRootCauseInstanceOf(NumberFormatException.class);
+
+        ScriptedMachine corrected =
+                builds.restart(wrong, with(byNumber, MigrationStep.convert(2, A, A, (key, value) -> value + "2")));
+
+        assertThat(advance(corrected, 9)).isFalse();
+        assertThat(keys(corrected, byNumber)).containsExactly("3", "2", "1");
+        assertThat(corrected.rows()).isEqualTo("1=z1 2=y1 3=x2");
+    }
+
+    /** Only the leader runs the function, so one that invents an id works for a table without indexes. */
+    @Test
+    void anIndexHasTheRowsOfAFunctionThatNeverRepeatsItsResult() throws IOException {
+        var ids = new AtomicLong();
+        MigrationStep convert = MigrationStep.convert(2, A, A, (key, value) -> "id" + ids.incrementAndGet());
+        MigrationStep fill = MigrationStep.fill(2, A, A, (key, value) -> Map.of(key, "id" + ids.incrementAndGet()));
+        for (MigrationStep step : List.of(convert, fill)) {
+            for (boolean isChangedAgain : List.of(false, true)) {
+                ScriptedMachine machine = filled(with(UNIQUE, step));
+                // The table is converted, and the index has begun.
+                assertThat(advance(machine, 4)).isTrue();
+                machine.run(tables -> tables.deleteRange(A.all()));
+                machine.run(tables -> Map.of("0", "u", "9", "v").forEach((key, value) -> tables.put(A, key, value)));
+                assertThat(advance(machine, 1)).isTrue();
+                if (isChangedAgain) {
+                    machine.run(tables -> tables.put(A, "0", "w"));
+                }
+
+                assertThat(advance(machine, 99)).isFalse();
+                assertThat(keys(machine, UNIQUE)).containsExactlyInAnyOrder("0", "9");
+            }
+        }
     }
 
     @Test
@@ -163,8 +225,7 @@ class TableIndexTest {
     @Test
     void aLargePartOfATableWithAnIndexIsRefusedButNotTheWholeTable() throws IOException {
         ScriptedMachine machine = builds.open(with(BY_VALUE));
-        machine.run(tables ->
-                IntStream.rangeClosed(0, Tables.INDEXED_RANGE_ROWS_MAX).forEach(i -> tables.put(A, "k" + i, "")));
+        machine.run(tables -> IntStream.rangeClosed(0, 10_000).forEach(i -> tables.put(A, "k" + i, "")));
 
         machine.run(tables -> {
             assertThatThrownBy(() -> tables.deleteRange(A.prefix("k"))).hasMessageContaining("[code=RANGE_TOO_LARGE]");
