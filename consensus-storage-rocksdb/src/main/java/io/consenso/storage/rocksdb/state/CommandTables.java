@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The tables during one command or callback. */
 final class CommandTables implements Tables, Indexes.Rows {
+    /** The most rows that a range deletes one by one. It decides about rejections, so all builds need the same. */
+    private static final int INDEXED_RANGE_ROWS_MAX = 10_000;
+
     private final StateDatabase database;
     private final IndexedBatch batch;
     private final Indexes indexes;

@@ -88,9 +88,9 @@ public final class RowPage<K, V> {
     }
 
     /**
-     * Returns the token for the next page, or empty if no row follows. It needs no escaping in a URL, never expires, and
-     * works on every member. It is not encrypted, and contains the keys of the last row. A forged token cannot lead out
-     * of the range.
+     * Returns the token for the next page, or empty if no row follows. It needs no escaping in a URL, and works on every
+     * member until a migration changes the keys. It is not encrypted, and contains the keys of the last row. A forged token
+     * cannot lead out of the range.
      */
     public Optional<String> next() {
         return Optional.ofNullable(next);

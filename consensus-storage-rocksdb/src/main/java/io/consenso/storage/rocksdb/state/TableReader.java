@@ -27,6 +27,7 @@ public interface TableReader {
 
     /** Returns a new map with the rows of these keys, in their order. It leaves out the keys that have no row. */
     default <K, V> Map<K, V> getAll(Table<K, V> table, Collection<? extends K> keys) {
+        // RocksDB's multiGet would save little, and it reports a damaged row as a missing one.
         Map<K, V> rows = new LinkedHashMap<>();
         for (K key : keys) {
             get(table, key).ifPresent(value -> rows.put(key, value));

@@ -16,9 +16,6 @@ public interface Tables extends TableReader {
      */
     int COMMAND_BYTES_MAX = 32 << 20;
 
-    /** The most rows that {@link #deleteRange} removes one by one. */
-    int INDEXED_RANGE_ROWS_MAX = 10_000;
-
     /** Sets the value of a key. See also {@link TableIndex#unique}. */
     <K, V> void put(Table<K, V> table, K key, V value);
 
@@ -31,8 +28,8 @@ public interface Tables extends TableReader {
      *
      * <p>For a part of a table with indexes, and for a range of an index, it must read each row to find its entries.
      *
-     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if it would read more than {@link
-     *     #INDEXED_RANGE_ROWS_MAX} rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
+     * @throws ConsensusException.Rejected with the code {@code RANGE_TOO_LARGE} if it would read more than 10,000
+     *     rows or {@link #COMMAND_BYTES_MAX} bytes. It has then removed nothing
      */
     default <K, V> void deleteRange(Range<K, V> range) {
         scan(range).map(Map.Entry::getKey).toList().forEach(key -> delete(range.table(), key));
