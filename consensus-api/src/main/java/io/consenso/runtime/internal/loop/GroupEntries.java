@@ -104,6 +104,10 @@ final class GroupEntries implements Duty {
         isCheckWanted = true;
     }
 
+    boolean isCheckWanted() {
+        return isCheckWanted;
+    }
+
     /** Appends the empty entries that timers, a check or a peer need. */
     void afterCommands(Engine<?> engine) {
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.

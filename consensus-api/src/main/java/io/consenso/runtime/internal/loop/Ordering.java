@@ -366,12 +366,17 @@ public final class Ordering {
         leases.leaderChanged();
     }
 
+    /** Returns whether commands wait for an entry. */
+    boolean hasWaiting() {
+        return !forwarded.isEmpty() || proposals.hasUnsent();
+    }
+
     private boolean hasOwn() {
         return proposals.hasUnsent() && own.id() != 0;
     }
 
     private Optional<Work> collect(List<CommandBlock> first) throws MalformedFrameException {
-        if (first.isEmpty() && forwarded.isEmpty() && !proposals.hasUnsent()) {
+        if (first.isEmpty() && !hasWaiting()) {
             return Optional.empty();
         }
         List<CommandBlock> blocks = new ArrayList<>(1);

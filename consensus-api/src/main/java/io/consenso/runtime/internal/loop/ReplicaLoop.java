@@ -515,6 +515,11 @@ public final class ReplicaLoop<M> {
         }
 
         @Override
+        public boolean hasWork() {
+            return ordering.hasWaiting() || groupEntries.isCheckWanted();
+        }
+
+        @Override
         public boolean knowsLogTime() {
             return groupEntries.knowsVersion();
         }

@@ -29,9 +29,10 @@ import java.util.Map;
 /**
  * Asks the voters for their wall clocks, and lets the {@link GroupClock} decide. Loop lane only.
  *
- * <p>A leader proposes nothing before the first decision of its process, nor after a jump of its clock. A candidate
- * already asks, so that an election takes no longer. A follower asks if a timer seems overdue, because its clock may be the
- * reason. Further rounds run beside the commands, and only while the group is awake. The frames wake nobody.
+ * <p>A leader proposes nothing without a valid decision. A decision ends with a jump of the own clock, with age, and when
+ * the replica seeks to lead again. A candidate already asks, so that an election takes no longer. A follower asks if a timer
+ * seems overdue, because its clock may be the reason. Further rounds run beside the commands. A sleeping leader asks only
+ * when it has something to log, and the frames wake nobody.
  *
  * <p>A round needs a write quorum, without which the leader could commit nothing either. A voter with an older build
  * counts for that quorum, but has no reading.
@@ -41,6 +42,9 @@ public final class ClockRounds implements Duty {
 
     /** The pause if no majority has confirmed the own clock. */
     private static final long SHORT_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** A drift moves both clocks of a host, so only a round finds it. In this time, 500 ppm make 0.3 s. */
+    private static final long VALID_NANOS = Duration.ofMinutes(10).toNanos();
 
     private static final long ANSWER_NANOS_MIN = Duration.ofSeconds(10).toNanos();
 
@@ -68,12 +72,18 @@ public final class ClockRounds implements Duty {
     private long askAtNanos;
     private long decideAtNanos = NEVER;
     private long nextRoundAtNanos = NEVER;
+    private long validUntilNanos = Long.MIN_VALUE;
     private boolean leads;
+    private boolean leadsOrSeeks;
+    private boolean rests;
     private long checkedMillis = Long.MIN_VALUE;
 
     /** What the other parts of the replica know. */
     public interface Facts {
         boolean isAsleep();
+
+        /** Returns whether commands or a check of the state wait for an entry. */
+        boolean hasWork();
 
         /** Returns whether this leader has applied the entries of earlier leaders, and so knows their time. */
         boolean knowsLogTime();
@@ -111,24 +121,36 @@ public final class ClockRounds implements Duty {
             leads = !leads;
             advice.setLeader(leads);
         }
-        boolean needsTime =
-                leads || progress.role() == Role.CANDIDATE || time.alarm().isOverdue();
+        boolean ledOrSought = leadsOrSeeks;
+        leadsOrSeeks = leads || progress.role() == Role.CANDIDATE;
+        if (leadsOrSeeks && !ledOrSought) {
+            // Both clocks of a suspended machine may have stood still.
+            validUntilNanos = Long.MIN_VALUE;
+            isOpen = false;
+        }
+        rests = facts.isAsleep() && !facts.hasWork() && !time.alarm().isDue();
+        boolean needsTime = leadsOrSeeks || time.alarm().isOverdue();
         if (needsTime) {
-            boolean wasChecked = isChecked();
-            checkedMillis = clock.checkedMillis(nowNanos);
-            // Answers from before a jump of the own clock may lack a jump of the others.
-            boolean isDue =
-                    isChecked() ? !isOpen && nowNanos >= nextRoundAtNanos && !facts.isAsleep() : wasChecked || !isOpen;
-            if (isDue) {
-                open(nowNanos);
-            }
+            readClock(nowNanos);
         }
         if (isOpen) {
             answers.values().removeIf(answer -> nowNanos - answer.askedAtNanos() > answerNanosMax);
             decideIfPossible(progress, nowNanos);
         }
-        if (isOpen && needsTime && nowNanos >= askAtNanos && !(isChecked() && facts.isAsleep())) {
+        if (isOpen && needsTime && nowNanos >= askAtNanos && !rests) {
             ask(progress.membership(), nowNanos);
+        }
+    }
+
+    private void readClock(long nowNanos) {
+        boolean wasChecked = isChecked();
+        checkedMillis = nowNanos < validUntilNanos ? clock.checkedMillis(nowNanos) : Long.MIN_VALUE;
+        if (wasChecked && !isChecked()) {
+            // Answers from before a jump of the own clock may lack a jump of the others.
+            isOpen = false;
+        }
+        if (!isOpen && !rests && (!isChecked() || nowNanos >= nextRoundAtNanos)) {
+            open(nowNanos);
         }
     }
 
@@ -197,6 +219,7 @@ public final class ClockRounds implements Duty {
     private void close(Membership members, boolean isSettled, long nowNanos) {
         isOpen = false;
         nextRoundAtNanos = nowNanos + (isSettled ? PAUSE_NANOS : SHORT_PAUSE_NANOS);
+        validUntilNanos = nowNanos + VALID_NANOS;
         checkedMillis = clock.checkedMillis(context.host().nanoTime());
         time.alarm().clockDecided();
         advice.forgetAllBut(members.voters());
@@ -242,12 +265,12 @@ public final class ClockRounds implements Duty {
 
     @Override
     public State state(Progress progress) {
-        return progress.role() == Role.LEADER && !isChecked() ? State.BUSY : State.IDLE;
+        return progress.role() == Role.LEADER && !isChecked() && !rests ? State.BUSY : State.IDLE;
     }
 
     @Override
     public long wakeAt(long nowNanos) {
-        return Duty.pollWhile(leads && !isChecked(), nowNanos);
+        return Duty.pollWhile(leads && !isChecked() && !facts.isAsleep(), nowNanos);
     }
 
     @Override

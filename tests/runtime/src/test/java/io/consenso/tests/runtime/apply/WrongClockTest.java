@@ -5,6 +5,7 @@ package io.consenso.tests.runtime.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.consenso.PeerId;
+import io.consenso.ReadMode;
 import io.consenso.runtime.internal.wire.Envelope;
 import io.consenso.testkit.faults.FaultSchedule;
 import io.consenso.testkit.machine.RegisterMachine;
@@ -168,6 +169,80 @@ class WrongClockTest extends NotesTest {
                 assertThat(cluster.machine(leader).texts()).isEmpty();
                 run(1_300);
                 assertThat(cluster.machine(leader).texts()).containsExactly("awake");
+            }
+        }
+    }
+
+    @Test
+    void aClockThatDriftsWhileTheGroupSleepsDoesNotEnterTheLog() {
+        for (int partsPerMillion : List.of(200, -200)) {
+            for (int caller = 0; caller < 3; caller++) {
+                PeerId leader = start(3, 1);
+                PeerId right = others(leader).get(0);
+                PeerId peer = List.of(leader, right, REMOTE).get(caller);
+                execute(peer, "note before");
+                node(leader).clock().drift(partsPerMillion);
+                run(Duration.ofDays(1).toMillis());
+                long before = node(right).host().wallMillis();
+                execute(peer, "note after");
+                assertThat(node(right).host().wallMillis() - before).isLessThan(100);
+                assertNotes("before", "after");
+                assertThat(cluster.machine(right).timeOf.get("after")).isBetween(before - 100, before + 100);
+            }
+        }
+    }
+
+    @Test
+    void aClockThatDriftsWhileTheGroupSleepsFiresNoTimerEarly() {
+        PeerId leader = start(3, 1);
+        execute(leader, "in 3600000 a note awake");
+        node(leader).clock().drift(2_000);
+        run(3_599_000);
+        assertThat(cluster.machine(leader).texts()).isEmpty();
+        run(1_200);
+        assertThat(cluster.machine(leader).texts()).containsExactly("awake");
+    }
+
+    @Test
+    void anOldComparisonDoesNotWakeAGroupWhoseLeaderCallsAMemberThatIsDown() {
+        PeerId leader = start(3, 1);
+        execute(leader, "note a");
+        cluster.crash(others(leader).get(0));
+        run(59_000);
+        List<PeerId> receivers = recordReceiversOfClockFrames();
+        run(Duration.ofHours(1).toMillis());
+        assertThat(receivers).isEmpty();
+    }
+
+    /** Both clocks of a virtual machine can stand still while it is suspended. */
+    @Test
+    void aFormerLeaderComparesItsClockAgain() {
+        PeerId former = start(3, 1);
+        PeerId right = others(former).get(0);
+        execute(former, "note first");
+        lead(right);
+        node(former).clock().drift(-500_000);
+        run(40_000);
+        node(former).clock().drift(0);
+        size(right, ReadMode.LINEARIZABLE);
+        run(2_000);
+        long before = node(right).host().wallMillis();
+        lead(former);
+        execute(former, "note again");
+        assertThat(cluster.machine(former).timeOf.get("again")).isGreaterThan(before);
+    }
+
+    @Test
+    void clocksThatAreWrongInTurnDoNotEnterTheLog() {
+        PeerId leader = start(3, 1);
+        execute(leader, IN_A_WEEK);
+        for (Duration error : ERRORS) {
+            for (PeerId wrong : cluster.peers()) {
+                step(wrong, error);
+                assertTimeIsRight(others(wrong).get(0));
+                lead(wrong);
+                assertTimeIsRight(others(wrong).get(0));
+                step(wrong, error.negated());
             }
         }
     }
