@@ -53,7 +53,7 @@ final class GroupEntries implements Duty {
         this.ordering = ordering;
         this.supplier = supplier;
         versions = new VersionAgreement(
-                context.self(), context.version(), apply.features().migrations()::loggable);
+                context.self(), context.version(), apply.features().migrations()::loggable, tail.lastIndex() == 0);
         identity = new IdentityProposal(context);
         migration = new MigrationTurn(context, tail, apply, ordering);
         seals = apply.features().outcomes().seals();
@@ -153,6 +153,9 @@ final class GroupEntries implements Duty {
         isConsulted = false;
         isCheckWanted = false;
         versions.leaderChanged();
+        if (apply.appliedIndex() > 0) {
+            versions.endFounding();
+        }
         migration.reset();
         identity.mayBeLost();
         seals.leaderChanged(tail.lastIndex());

@@ -19,12 +19,18 @@ import java.util.function.UnaryOperator;
  * Decides on the leader when the version of the group rises. Every frame contains the version that its sender supports.
  * When all members support a higher version than the group has, the leader proposes an entry that raises it. Loop lane
  * only.
+ *
+ * <p>The first leader of a group also counts the reports from the founding, once. So the version precedes the first
+ * command, even if a founder is slow or has failed since.
  */
 public final class VersionAgreement {
     private final PeerId self;
     private final Version own;
     private final UnaryOperator<Version> loggable;
     private final Map<PeerId, Version> supported = new HashMap<>();
+
+    private final Map<PeerId, Version> ofFounders = new HashMap<>();
+    private boolean isFounding;
 
     /** The highest version that this leader has proposed. */
     private Version proposed = Version.FIRST;
@@ -39,8 +45,12 @@ public final class VersionAgreement {
     /** Processes that the engine was asked to add, with the index of the members at that time. */
     private final Map<PeerId, Long> joining = new HashMap<>();
 
-    /** @param loggable lowers a version that all members support to one that may be logged */
-    public VersionAgreement(PeerId self, Version own, UnaryOperator<Version> loggable) {
+    /**
+     * @param loggable lowers a version that all members support to one that may be logged
+     * @param isFounding whether the replica starts with an empty log
+     */
+    public VersionAgreement(PeerId self, Version own, UnaryOperator<Version> loggable, boolean isFounding) {
+        this.isFounding = isFounding;
         this.self = self;
         this.own = own;
         this.loggable = loggable;
@@ -51,6 +61,15 @@ public final class VersionAgreement {
         if (!version.equals(supported.put(peer, version))) {
             fit.remove(peer);
         }
+        if (isFounding) {
+            ofFounders.put(peer, version);
+        }
+    }
+
+    /** Forgets the reports from the founding. */
+    public void endFounding() {
+        isFounding = false;
+        ofFounders.clear();
     }
 
     /** Records whether a peer can take part. Call it after {@link #heard}. */
@@ -123,8 +142,10 @@ public final class VersionAgreement {
         Set<PeerId> members = new HashSet<>(membership.members().keySet());
         members.addAll(joining.keySet());
         for (PeerId peer : members) {
-            common = common.common(peer.equals(self) ? own : supported.getOrDefault(peer, Version.FIRST));
+            Version reported = ofFounders.getOrDefault(peer, supported.getOrDefault(peer, Version.FIRST));
+            common = common.common(peer.equals(self) ? own : reported);
         }
+        endFounding();
         common = loggable.apply(common);
         // A member whose new build differs from the seals must still be able to go back.
         awaitsReplay = Format.SEALS.isPartOf(group)

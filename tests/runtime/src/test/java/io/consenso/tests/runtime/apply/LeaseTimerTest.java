@@ -9,7 +9,11 @@ import io.consenso.ConsensusException;
 import io.consenso.PeerId;
 import io.consenso.client.Client;
 import io.consenso.runtime.Backup;
+import io.consenso.runtime.internal.wire.EntryCodec;
+import io.consenso.spi.Log;
+import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.Storage;
+import io.consenso.testkit.simulation.LinkOptions;
 import io.consenso.testkit.trial.StateMachineDriver;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -196,6 +200,52 @@ class LeaseTimerTest extends NotesTest {
         execute(leader, "lease 60000 a note a");
         run(3_000);
         assertThat(replica(odd).health().problem().orElseThrow()).contains("the lease timer a of 60001 ms");
+    }
+
+    @Test
+    void theFirstCommandOfANewGroupMaySetOneThoughAFounderIsFarAway() {
+        LinkOptions far = LinkOptions.reliable().withDelay(Duration.ofMillis(40), Duration.ZERO);
+        for (long seed = 1; seed <= 3; seed++) {
+            prepare(3, seed);
+            for (PeerId near : others(cluster.peer(3))) {
+                simulation.network().options(near, cluster.peer(3), far);
+                simulation.network().options(cluster.peer(3), near, far);
+            }
+            cluster.start();
+            run(1);
+            execute(cluster.peer(1), "lease 1000 a note a");
+            assertFiresAfter(1_000, cluster.peer(1), "a");
+        }
+    }
+
+    @Test
+    void theFirstCommandOfANewGroupMaySetOneThoughAFounderHasJustFailed() {
+        for (long seed = 1; seed <= 3; seed++) {
+            PeerId leader = start(3, seed);
+            cluster.crash(others(leader).get(0));
+            execute(leader, "lease 1000 a note a");
+            assertFiresAfter(1_000, leader, "a");
+        }
+    }
+
+    @Test
+    void entriesHaveStampsOnlyWhileThereAreLeases() throws MalformedFrameException {
+        PeerId leader = startWithLeases(1);
+        execute(leader, "in 60000 t note t");
+        assertThat(stampBytesOfNextCommand(leader)).isZero();
+        execute(leader, "lease 60000 a note a");
+        assertThat(stampBytesOfNextCommand(leader)).isBetween(1, 40);
+        execute(leader, "cancel a");
+        assertThat(stampBytesOfNextCommand(leader)).isZero();
+    }
+
+    private int stampBytesOfNextCommand(PeerId leader) throws MalformedFrameException {
+        run(100);
+        execute(leader, "note next");
+        Log log = node(leader).storage().log(GROUP);
+        return EntryCodec.leaseStampBytes(log.entries(log.lastIndex(), Long.MAX_VALUE, Long.MAX_VALUE)
+                .get(0)
+                .payload());
     }
 
     @Test
