@@ -63,6 +63,7 @@ final class AutopilotChecks {
     private final ProcessOperator operator;
     private final Map<String, Long> effects = new TreeMap<>();
     private boolean mayFound = true;
+    private boolean hasWrongClocks;
 
     AutopilotChecks(GroupChecks<?> group, Environment environment, Verdict verdict, FaultOptions options) {
         losesVolumes = options.kinds().contains(FaultKind.LOST_DISK);
@@ -91,6 +92,8 @@ final class AutopilotChecks {
 
     /** Call it before the nodes start. */
     Faults start(FaultSchedule schedule, TrialPlan<?> plan) {
+        hasWrongClocks =
+                schedule.faults().stream().anyMatch(fault -> fault.kind().part() == FaultKind.Part.CLOCK);
         cluster.autopilot(lists::start, this::options);
         group.group().watchEngines(engine -> steering.watch(founding.watch(engine)));
         simulation.afterEachEvent(founding::observe);
@@ -231,10 +234,14 @@ final class AutopilotChecks {
         return true;
     }
 
+    private boolean isOnlyAboutWrongClocks(String advice) {
+        return hasWrongClocks && CLOCKS_ONLY.matcher(advice).find();
+    }
+
     private boolean isHealthyAmong(PeerId peer, Set<PeerId> wanted) {
         return cluster.replica(peer)
                 .filter(replica -> replica.health().isReady()
-                        && replica.advice().map(CLOCKS_ONLY.asPredicate()::test).orElse(true))
+                        && replica.advice().map(this::isOnlyAboutWrongClocks).orElse(true))
                 .map(replica -> replica.status().membership())
                 .filter(members -> members.voters().equals(wanted)
                         && members.members().keySet().equals(wanted)
