@@ -53,7 +53,7 @@ final class GroupEntries implements Duty {
         this.ordering = ordering;
         this.supplier = supplier;
         versions = new VersionAgreement(
-                context.self(), context.version(), apply.features().migrations()::loggable);
+                context.self(), context.version(), apply.features().migrations()::loggable, tail.lastIndex() == 0);
         identity = new IdentityProposal(context);
         migration = new MigrationTurn(context, tail, apply, ordering);
         seals = apply.features().outcomes().seals();
@@ -104,6 +104,10 @@ final class GroupEntries implements Duty {
         isCheckWanted = true;
     }
 
+    boolean isCheckWanted() {
+        return isCheckWanted;
+    }
+
     /** Appends the empty entries that timers, a check or a peer need. */
     void afterCommands(Engine<?> engine) {
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
@@ -149,6 +153,9 @@ final class GroupEntries implements Duty {
         isConsulted = false;
         isCheckWanted = false;
         versions.leaderChanged();
+        if (apply.appliedIndex() > 0) {
+            versions.endFounding();
+        }
         migration.reset();
         identity.mayBeLost();
         seals.leaderChanged(tail.lastIndex());
