@@ -123,6 +123,13 @@ final class FeatureMutants {
                                 "true")
                         .foundBy("WrongClockTest#aJumpOfTheLeadersClockDoesNotEnterTheLog"),
                 mutant(
+                                "old-comparison-counts",
+                                "After a long sleep, a leader compares its clock before it logs a time.",
+                                "ClockRounds",
+                                "nowNanos + VALID_NANOS",
+                                "NEVER")
+                        .foundBy("WrongClockTest#aClockThatDriftsWhileTheGroupSleepsFiresNoTimerEarly"),
+                mutant(
                                 "time-decided-alone",
                                 "A decision on the time needs a write quorum.",
                                 "ClockRounds",
