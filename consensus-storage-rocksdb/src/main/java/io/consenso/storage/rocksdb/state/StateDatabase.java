@@ -195,6 +195,7 @@ final class StateDatabase {
             KeyRange range,
             int rowsMax,
             Collection<Map.Entry<byte[], byte[]>> target) {
+        options.plainTables().requireScan(family, range);
         return call(() -> {
             ColumnFamilyHandle handle = families.find(snapshot, family);
             if (handle == null) {
@@ -234,6 +235,11 @@ final class StateDatabase {
             }
             return true;
         });
+    }
+
+    /** Throws if the options of the table allow no {@link #deleteRange}. */
+    void requireRangeDeletion(String family) {
+        options.plainTables().requireRangeDeletion(family);
     }
 
     /** Deletes the rows of a range, in a time that does not depend on their number. No write to it may be waiting. */
@@ -294,14 +300,16 @@ final class StateDatabase {
     boolean beginFlush() {
         return uncapturedBytes >= QUICK_FLUSH_BYTES
                 && call(() -> {
-                    flush(false);
+                    if (families.shared().beginFlush(families.handles())) {
+                        uncapturedBytes = 0;
+                    }
                     return true;
                 });
     }
 
-    private void flush(boolean waits) throws RocksDBException {
+    private void flush() throws RocksDBException {
         try (var flush = new FlushOptions()) {
-            db.flush(flush.setWaitForFlush(waits).setAllowWriteStall(true), families.handles());
+            db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true), families.handles());
         }
         uncapturedBytes = 0;
     }
@@ -315,7 +323,7 @@ final class StateDatabase {
                 Fields note = new Fields().number(db.getLatestSequenceNumber() + 1);
                 write(OWN_FAMILY, List.of(new Row(LAST_WRITE, note.raw(gaps).toArray())));
             }
-            flush(true);
+            flush();
             LiveFiles.capture(db, directory, target);
             families.shared().countFiles();
             return true;
