@@ -26,6 +26,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -118,14 +119,23 @@ final class SharedDatabase implements MetricSource {
     private boolean flush(ColumnFamilyHandle family) {
         return betweenWrites(() -> {
             // The table may have been dropped since it was measured.
-            if (families.get().stream().anyMatch(current -> current == family)) {
-                try (var flush = new FlushOptions()) {
-                    db.flush(flush.setWaitForFlush(false).setAllowWriteStall(true), family);
-                }
-                hasFlushed = true;
-            }
-            return true;
+            return families.get().stream().noneMatch(current -> current == family) || beginFlush(List.of(family));
         });
+    }
+
+    /** Requests a flush without waiting for it. Returns false if RocksDB refuses that, because it stalls writes. */
+    boolean beginFlush(List<ColumnFamilyHandle> flushed) throws RocksDBException {
+        try (var flush = new FlushOptions()) {
+            db.flush(flush.setWaitForFlush(false).setAllowWriteStall(true), flushed);
+        } catch (RocksDBException e) {
+            Status status = e.getStatus();
+            if (status == null || status.getCode() != Status.Code.TryAgain) {
+                throw e;
+            }
+            return false;
+        }
+        hasFlushed = true;
+        return true;
     }
 
     /** Tells the budget how many files the database has. */
@@ -188,7 +198,8 @@ final class SharedDatabase implements MetricSource {
         lifecycle.readLock().lock();
         try {
             return hasLeft ? otherwise : call.run();
-        } catch (RocksDBException e) {
+        } catch (RocksDBException | IllegalArgumentException e) {
+            // The second one reports a status that RocksDB's Java API does not know, such as that of a dropped family.
             LOG.debug("a call of the budget or the metrics failed in {}", directory, e);
             return otherwise;
         } finally {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -71,9 +70,7 @@ final class StoredRanges {
             });
         }
         if (tombstones.merge(family.getID(), 1, Integer::sum) % TOMBSTONES_PER_FLUSH == 0) {
-            try (var flush = new FlushOptions()) {
-                db.flush(flush.setWaitForFlush(false).setAllowWriteStall(true), family);
-            }
+            families.shared().beginFlush(List.of(family));
         }
     }
 
@@ -86,7 +83,8 @@ final class StoredRanges {
                     .map(row -> new Row(row.getKey(), null))
                     .toList();
             try (WriteBatch batch = BatchEncoder.encode(family.getID(), deletions)) {
-                db.write(writes, batch);
+                long bytes = deletions.stream().mapToLong(Row::heapBytes).sum();
+                families.shared().write(writes, batch, bytes);
             }
         } while (portion.end() == Portion.End.OF_PORTION && !portion.rest(range).isEmpty());
     }

@@ -17,10 +17,14 @@ import io.consenso.storage.rocksdb.internal.budget.StateBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +32,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.AbstractEventListener;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionJobInfo;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
 
 /** Tests state machines in one storage, whose budget allows 1.5 MiB of memtables in all, and 1.1 MiB for one. */
 @Tag("process")
@@ -163,8 +171,7 @@ class SharedBudgetTest {
     @Test
     void machinesOpenAndCloseWhileOthersFlushThem() {
         List<CompletableFuture<Void>> all = IntStream.range(0, 4)
-                .mapToObj(number ->
-                        CompletableFuture.runAsync(() -> openWriteAndClose(number), task -> new Thread(task).start()))
+                .mapToObj(number -> onOwnThread(() -> openWriteAndClose(number)))
                 .toList();
         all.forEach(CompletableFuture::join);
     }
@@ -183,6 +190,169 @@ class SharedBudgetTest {
                 machine.close();
             }
         }
+    }
+
+    /** Holds compactions. Then RocksDB stalls all writes of a database as soon as its table A has a file. */
+    private static final class HeldCompactions extends AbstractEventListener {
+        private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+        HeldCompactions() {
+            super(EnabledEventCallback.ON_COMPACTION_BEGIN);
+        }
+
+        @Override
+        public void onCompactionBegin(RocksDB db, CompactionJobInfo job) {
+            begun.complete(true);
+            released.join();
+        }
+
+        ScriptedMachine machine() {
+            return new ScriptedMachine(A, B) {
+                @Override
+                protected void tuneDatabase(DBOptions options) {
+                    options.setListeners(List.of(HeldCompactions.this));
+                }
+
+                @Override
+                protected void tuneTable(Table<?, ?> table, ColumnFamilyOptions options) {
+                    options.setDisableAutoCompactions(table.equals(B))
+                            .setWriteBufferSize(table.equals(A) ? 64 * KIB : 4 * KIB * KIB)
+                            .setLevel0FileNumCompactionTrigger(1)
+                            .setLevel0SlowdownWritesTrigger(1)
+                            .setLevel0StopWritesTrigger(1);
+                }
+            };
+        }
+
+        void stall(ScriptedMachine machine) {
+            for (String value : List.of("x".repeat(100 * KIB), "begins the flush")) {
+                machine.run(tables -> tables.put(A, "k", value));
+                machine.view(1).release();
+            }
+            begun.join();
+        }
+    }
+
+    private void addFiles(ScriptedMachine machine, int count) {
+        for (int i = 0; i < count; i++) {
+            write(machine, B, 5);
+            machine.capture(directory.resolve("captured-" + opened.indexOf(machine) + "-" + i));
+        }
+    }
+
+    private static CompletableFuture<Void> onOwnThread(Runnable task) {
+        return CompletableFuture.runAsync(task, inner -> new Thread(inner).start());
+    }
+
+    private static boolean isDeletingRange() {
+        return Thread.getAllStackTraces().values().stream()
+                .anyMatch(stack -> stack.length > 0
+                        && stack[0].isNativeMethod()
+                        && stack[0].getMethodName().equals("deleteRange"));
+    }
+
+    @Test
+    @Tag("long")
+    void aStalledDeletionOfARangeStopsNoOtherMachine() throws IOException {
+        try (var compactions = new HeldCompactions()) {
+            ScriptedMachine stalled = open(compactions.machine());
+            ScriptedMachine other = open(compactions.machine());
+            addFiles(stalled, 20);
+            compactions.stall(stalled);
+            CompletableFuture<Void> deletion = onOwnThread(() -> stalled.run(tables -> tables.deleteRange(B.all())));
+            try {
+                while (!isDeletingRange() && !deletion.isDone()) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+                // This flushes the other machine, and lowers its limit of open files.
+                Runnable work = () -> {
+                    write(other, B, 1_500);
+                    addFiles(other, 12);
+                };
+                assertThat(onOwnThread(work)).succeedsWithin(Duration.ofSeconds(10));
+                assertThat(deletion).isNotDone();
+            } finally {
+                compactions.released.complete(true);
+                deletion.join();
+            }
+        }
+    }
+
+    @Test
+    void aStallDoesNotFailTheBeginningOfASnapshot() throws IOException {
+        try (var compactions = new HeldCompactions()) {
+            ScriptedMachine stalled = open(compactions.machine());
+            write(stalled, B, 4_200);
+            compactions.stall(stalled);
+            try {
+                stalled.prepareCapture();
+            } finally {
+                compactions.released.complete(true);
+            }
+            stalled.capture(directory.resolve("captured"));
+            assertThat(stalled.diskError()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void tablesAreDroppedAndCompactedWhileOthersFlushAndMeasureThem() {
+        var current = new AtomicReferenceArray<MetricSource>(4);
+        List<Path> places = IntStream.range(0, 4).mapToObj(this::live).toList();
+        CompletableFuture<Void> all = CompletableFuture.allOf(IntStream.range(0, 4)
+                .mapToObj(number -> onOwnThread(() -> {
+                    for (int round = 0; round < 8; round++) {
+                        StateDatabase database = openDatabase(places.get(number).resolve("round-" + round));
+                        current.set(number, database.metrics());
+                        replaceAndDelete(database, new SplittableRandom(10L * number + round));
+                        database.close();
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new));
+        for (int i = 0; !all.isDone(); i++) {
+            MetricSource metrics = current.get(i % 4);
+            Stream.of(Metric.values()).filter(metric -> metrics != null).forEach(metric -> metrics.read(metric));
+        }
+        all.join();
+    }
+
+    private static StateDatabase openDatabase(Path live) {
+        try {
+            return StateDatabase.open(live, Map.of(B.name(), B), new ScriptedMachine(B));
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void replaceAndDelete(StateDatabase database, SplittableRandom random) {
+        for (int step = 0; step < 6; step++) {
+            List<Row> rows = IntStream.range(0, random.nextInt(100, 2_500))
+                    .mapToObj(i -> {
+                        byte[] value = new byte[KIB];
+                        random.nextBytes(value);
+                        return new Row(Bytes.ofLong(i).toArray(), value);
+                    })
+                    .toList();
+            database.write(ColumnFamilies.shadowOf(B.name()), rows);
+            database.replaceTables(List.of(B.name()), List.of());
+            assertThat(database.get(null, B.name(), rows.get(0).key)).isEqualTo(rows.get(0).value);
+            database.deleteRange(B.name(), KeyRange.ALL);
+            assertThat(database.get(null, B.name(), rows.get(0).key)).isNull();
+        }
+    }
+
+    @Test
+    void aMachineOutlivesItsStorage() throws IOException {
+        ScriptedMachine first = open(new ScriptedMachine(B));
+        ScriptedMachine second = open(new ScriptedMachine(B));
+        write(first, B, 800);
+        storage.close();
+        first.close();
+        write(second, B, 1_500);
+
+        assertThat(Builds.<Long>read(second, view -> view.scan(B.all()).count()))
+                .isEqualTo(1_500);
     }
 
     @Test
