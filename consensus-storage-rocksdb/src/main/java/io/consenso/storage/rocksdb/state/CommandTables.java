@@ -113,6 +113,7 @@ final class CommandTables implements Tables, Indexes.Rows {
         if (range.index() != null || !(ofTable.isEmpty() || keys.covers(KeyRange.ALL))) {
             keysOf(range).forEach(key -> write(range.table(), key, null));
         } else if (!keys.isEmpty()) {
+            database.requireRangeDeletion(table);
             requireRoom((1 + ofTable.size()) * IndexedBatch.size(keys.lower, keys.upper));
             erase(table, keys);
             ofTable.forEach(index -> erase(index.family(), keys));

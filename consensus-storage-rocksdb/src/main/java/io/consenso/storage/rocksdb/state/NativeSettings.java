@@ -39,6 +39,7 @@ final class NativeSettings implements AutoCloseable {
     private final SharedMemory.Natives shared;
     private final SharedFiles files;
     private final BlockBasedTableConfig blocks;
+    private final PlainTables plainTables = new PlainTables();
     private int fileLimit;
     private boolean limitsOwnMemtables;
     private boolean limitsOwnFiles;
@@ -87,6 +88,10 @@ final class NativeSettings implements AutoCloseable {
 
     Path directory() {
         return directory;
+    }
+
+    PlainTables plainTables() {
+        return plainTables;
     }
 
     long bufferBytes() {
@@ -176,6 +181,7 @@ final class NativeSettings implements AutoCloseable {
                 .setTableFormatConfig(blocks);
         if (table != null) {
             TuningCheck.tuneTable(machine, table, options);
+            plainTables.note(table, options);
         }
         // Scans merge stored rows with pending writes, in this order.
         options.setComparator(BuiltinComparator.BYTEWISE_COMPARATOR);

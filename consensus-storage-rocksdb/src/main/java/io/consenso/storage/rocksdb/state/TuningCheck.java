@@ -42,6 +42,10 @@ final class TuningCheck {
             super(original);
         }
 
+        boolean hasPrefixes() {
+            return hasPrefixes;
+        }
+
         @Override
         public ColumnFamilyOptions useFixedLengthPrefixExtractor(int length) {
             hasPrefixes = true;
@@ -124,8 +128,10 @@ final class TuningCheck {
                 "setCfPaths",
                 "a snapshot has only the files of one directory");
         if (options.tableFormatConfig() instanceof PlainTableConfig) {
-            // Not refused, because a state machine that only gets and puts rows works.
-            LOG.warn("{} calls setTableFormatConfig with a plain table; a scan of it can halt the replica", method);
+            LOG.warn(
+                    "{} calls setTableFormatConfig with a plain table, which cannot delete ranges or scan {}",
+                    method,
+                    options.hasPrefixes ? "at all, not even for a check or a migration" : "in descending order");
         }
     }
 

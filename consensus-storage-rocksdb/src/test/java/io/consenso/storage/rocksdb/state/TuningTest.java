@@ -5,11 +5,13 @@ package io.consenso.storage.rocksdb.state;
 import static io.consenso.storage.rocksdb.state.ScriptedMachine.A;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,19 +147,47 @@ class TuningTest {
                 options -> options.useCappedPrefixExtractor(1).setMemTableConfig(new HashLinkedListMemTableConfig())));
     }
 
-    /** A state machine that never scans can use them. */
+    /** Returns a machine with 100 rows in a file. */
+    private ScriptedMachine filled(Builds builds, Consumer<ColumnFamilyOptions> tuning) throws IOException {
+        ScriptedMachine first = builds.open(table(tuning));
+        first.run(tables -> IntStream.range(100, 200).forEach(i -> tables.put(A, "k" + i, "v")));
+        return builds.restart(first, table(tuning));
+    }
+
+    private static void assertUnsupported(ScriptedMachine machine, Consumer<Tables> command) {
+        assertThatThrownBy(() -> machine.run(command))
+                .isInstanceOf(UnsupportedOperationException.class)
+                .hasMessageContaining("setTableFormatConfig");
+        assertThat(machine.diskError()).isEmpty();
+        machine.run(tables -> assertThat(tables.get(A, "k100")).contains("v"));
+    }
+
+    /** A state machine that only gets and puts rows can use one. */
     @Test
-    void plainTablesWithAPrefixExtractorAreAccepted() throws IOException {
-        ScriptedMachine machine =
-                table(options -> options.useCappedPrefixExtractor(1).setTableFormatConfig(new PlainTableConfig()));
-        try {
-            machine.open(directory.resolve("live"));
-            machine.run(tables -> tables.put(A, "a", "1"));
-            machine.capture(directory.resolve("captured"));
-            machine.open(directory.resolve("captured"));
-            machine.run(tables -> assertThat(tables.get(A, "a")).contains("1"));
-        } finally {
-            machine.close();
+    void aPlainTableWithAPrefixExtractorRefusesScans() throws IOException {
+        try (var builds = new Builds(directory)) {
+            ScriptedMachine machine = filled(
+                    builds,
+                    options -> options.useCappedPrefixExtractor(1).setTableFormatConfig(new PlainTableConfig()));
+
+            assertUnsupported(machine, ScriptedMachine::rows);
+            assertUnsupported(machine, tables -> tables.deleteRange(A.all()));
+            assertThatThrownBy(machine::canonical).isInstanceOf(UnsupportedOperationException.class);
+        }
+    }
+
+    @Test
+    void anotherPlainTableIsScannedOnlyInAscendingOrder() throws IOException {
+        try (var builds = new Builds(directory)) {
+            ScriptedMachine machine = filled(
+                    builds, options -> options.setTableFormatConfig(new PlainTableConfig().setHashTableRatio(0)));
+
+            machine.run(tables -> assertThat(tables.scan(A.all())).hasSize(100));
+            assertUnsupported(
+                    machine,
+                    tables -> assertThat(tables.scan(A.all().descending()).toList())
+                            .hasSize(100));
+            assertUnsupported(machine, tables -> tables.deleteRange(A.all()));
         }
     }
 }
