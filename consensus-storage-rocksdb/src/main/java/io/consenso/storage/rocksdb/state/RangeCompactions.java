@@ -96,8 +96,10 @@ final class RangeCompactions {
     private void compact(Job job, CompactRangeOptions own) {
         try {
             db.compactRange(job.family(), job.lower(), job.upper(), own);
-        } catch (RocksDBException e) {
-            // The database closes, or the family was dropped. An error of the disk also fails the next capture.
+        } catch (RocksDBException | IllegalArgumentException e) {
+            // The database closes, or the family was dropped, for which RocksDB's Java API has no status. An error of
+            // the
+            // disk also fails the next capture.
             LOG.debug("The compaction of a deleted range has ended early", e);
         } finally {
             job.release().run();
