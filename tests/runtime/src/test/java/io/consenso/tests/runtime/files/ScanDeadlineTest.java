@@ -147,6 +147,19 @@ class ScanDeadlineTest extends ClusterTest<ScanDeadlineTest.Slow> {
     }
 
     @Test
+    void theLongestAndTheShortestTimeoutWork() {
+        Replica replica = start();
+        ReadMode shortest = ReadMode.atLeast(Long.MAX_VALUE).withTimeout(Duration.ofNanos(1));
+        CompletableFuture<Bytes> late = node(only).call(() -> replica.query(SCAN, shortest));
+        run(200);
+        assertThatThrownBy(() -> late.getNow(null)).hasCauseInstanceOf(ConsensusException.Overloaded.class);
+
+        assertThat(cluster.await(scanRemotely(Duration.ofSeconds(Long.MAX_VALUE)), MINUTE)
+                        .toLong())
+                .isEqualTo(30);
+    }
+
+    @Test
     void theShorterDeadlineOfAClientStopsTheScan() {
         start();
         assertStopsAfter(3, scanRemotely(SHORT));
