@@ -110,7 +110,8 @@ public interface Engine<M> {
 
     /**
      * Returns an index up to which no member with data needs entries of this replica, as far as it knows. The runtime keeps
-     * more log for a member that is behind. By default, and on a replica that does not lead, {@link Long#MAX_VALUE}.
+     * more log for a member that is behind. A member that needs a snapshot anyway does not count. By default, and on a
+     * replica that does not lead, {@link Long#MAX_VALUE}.
      */
     default long replicatedIndex() {
         return Long.MAX_VALUE;

@@ -59,6 +59,9 @@ final class Leading extends Phase {
      */
     private long takeOverTo;
 
+    /** The last slot with a known vote when this leader began. */
+    private final long inheritedTo;
+
     private long nextSlot;
     private long heartbeatAt;
 
@@ -87,6 +90,7 @@ final class Leading extends Phase {
         members = new MembershipProposer(node, learner, promises, peers, this);
         nextSlot = node.chosen() + 1;
         takeOverTo = Math.max(node.records().last(), promises.last());
+        inheritedTo = takeOverTo;
         lastProgressAt = node.now();
         takeOver();
         reads.heartbeat();
@@ -114,7 +118,7 @@ final class Leading extends Phase {
     }
 
     long replicatedIndex() {
-        return peers.chosenByAll();
+        return peers.chosenByAll(inheritedTo);
     }
 
     HandOver handOver() {

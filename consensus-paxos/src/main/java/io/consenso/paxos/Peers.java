@@ -68,11 +68,17 @@ final class Peers {
         return peer;
     }
 
-    /** Returns the slot up to which all other members with data know what is chosen. */
-    long chosenByAll() {
+    /**
+     * Returns the slot up to which all other members with data know what is chosen, except those that need a snapshot.
+     *
+     * @param inheritedTo a peer that has not answered this leader may know the slots up to here
+     */
+    long chosenByAll(long inheritedTo) {
+        long floor = node.records().floor().index();
         return node.membership().members().keySet().stream()
                 .filter(id -> !id.equals(node.self()) && !node.isWitness(id))
                 .mapToLong(id -> contains(id) ? get(id).chosen : 0)
+                .filter(chosen -> Math.max(chosen, inheritedTo) >= floor)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

@@ -135,10 +135,13 @@ final class Leader extends RaftRole {
         }
     }
 
+    /** A peer that has not answered in this term may have all entries of the earlier ones. */
     long replicatedIndex() {
+        long floor = node().log().floor().index();
         return replication.peers().stream()
                 .filter(peer -> !peer.isWitness() && !peer.isRemoved())
                 .mapToLong(PeerProgress::match)
+                .filter(match -> Math.max(match, noopIndex - 1) >= floor)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

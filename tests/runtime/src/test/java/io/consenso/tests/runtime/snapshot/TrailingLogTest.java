@@ -140,6 +140,53 @@ class TrailingLogTest extends ClusterTest<TrailingLogTest.Large> {
     }
 
     @Test
+    void aLeaderKeepsNothingForAMemberThatMustFetchAnyway() {
+        Map<PeerId, Engine<?>> engines = new HashMap<>();
+        options.trailingEntries(3);
+        stateMebibytes = 0;
+        prepare(3, 1, noting(engine(), engines));
+        PeerId first = cluster.start().awaitLeader(SOON);
+        cluster.await(send(first, "a"), SOON);
+        run(1_000);
+        cluster.crash(first);
+        PeerId leader = cluster.awaitLeader(SOON);
+        checkpoint(leader);
+        run(100);
+        assertThat(engines.get(leader).replicatedIndex()).isZero();
+
+        for (int i = 0; i < 10; i++) {
+            cluster.await(send(leader, "b"), SOON);
+        }
+        checkpoint(leader);
+        run(1_000);
+        assertThat(engines.get(leader).replicatedIndex())
+                .isEqualTo(cluster.status(leader).commitIndex());
+    }
+
+    /** The follower keeps 32 MiB, so the member must get the older entries from the leader. */
+    @Test
+    @Tag("long")
+    void aMemberGetsALongLogFromTheLeader() {
+        stateMebibytes = 160;
+        PeerId leader = start();
+        PeerId absent = others(leader).get(0);
+        PeerId follower = others(leader).get(1);
+        cluster.crash(absent);
+        for (int i = 0; i < 36; i++) {
+            cluster.await(send(leader, "x".repeat(1 << 20)), SOON);
+        }
+        run(100);
+        checkpoint(leader);
+        checkpoint(follower);
+        run(100);
+        assertThat(kept(follower)).isLessThan(kept(leader));
+        cluster.restart(absent);
+        cluster.awaitConverged(Duration.ofMinutes(1));
+
+        assertThat(cluster.machine(absent).restores).isZero();
+    }
+
+    @Test
     @Tag("long")
     void aQuarterOfTheStateStays() {
         assertThat(keptForAbsentMember(3_700)).isBetween(1_080L, 1_120L);
