@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.lab.diskstate;
 
+import io.consenso.Addresses;
 import io.consenso.Membership;
 import io.consenso.PeerId;
 import io.consenso.ReplicatedState;
@@ -14,7 +15,6 @@ import io.consenso.runtime.ReplicaOptions;
 import io.consenso.storage.rocksdb.RocksStorage;
 import io.consenso.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class LocalMembers implements AutoCloseable {
     private Replica.Builder builder(int number) throws IOException {
         PeerId id = IDS.get(number);
         Node node = Node.start(
-                NettyTransport.bind(id, Map.of(id, new InetSocketAddress(HOST, ports.get(number)))),
+                NettyTransport.bind(id, Map.of(id, Addresses.parse(HOST + ":" + ports.get(number)))),
                 RocksStorage.at(data(id)));
         nodes.add(node);
         return node.replica(GROUP).engine(Raft.engine()).options(OPTIONS).stateMachine(machines.get());

@@ -301,6 +301,7 @@ public final class ClientServer implements Transport.Receiver {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
     private CompletableFuture<Bytes> query(PeerId client, ClientFrame frame) {
         ClientQuery query = frame.request().getQuery();
         Runnable check = () -> room.requireForQuery(client);
