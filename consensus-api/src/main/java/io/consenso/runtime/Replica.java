@@ -26,6 +26,7 @@ import io.consenso.StateMachine;
 import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.ViewableState;
+import io.consenso.WaitingTimer;
 import io.consenso.engine.EngineFactory;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.replica.RunningReplica;
@@ -153,6 +154,17 @@ public final class Replica implements GroupCalls, AutoCloseable {
         Objects.requireNonNull(type);
         Objects.requireNonNull(function);
         return running.read(mode, view -> function.apply(view.feature(type).orElseGet(() -> type.cast(view))));
+    }
+
+    /**
+     * Returns a page of the timers whose names begin with a prefix, in the order of the names in UTF-8. A page has at most
+     * 256 timers, and fewer if they are large. After the last page, it is empty. Each call is a linearizable read, and
+     * fails like a query.
+     *
+     * @param after the last name of the previous page, or empty for the first page
+     */
+    public CompletableFuture<List<WaitingTimer>> timers(String prefix, Optional<String> after) {
+        return running.timers(Objects.requireNonNull(prefix), Objects.requireNonNull(after));
     }
 
     /**
