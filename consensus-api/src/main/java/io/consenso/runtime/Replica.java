@@ -161,10 +161,10 @@ public final class Replica implements GroupCalls, AutoCloseable {
      * 256 timers, and fewer if they are large. After the last page, it is empty. Each call is a linearizable read, and
      * fails like a query.
      *
-     * @param after the last name of the previous page, or empty for the first page
+     * @param after the last name of the previous page, or null for the first page
      */
-    public CompletableFuture<List<WaitingTimer>> timers(String prefix, Optional<String> after) {
-        return running.timers(Objects.requireNonNull(prefix), Objects.requireNonNull(after));
+    public CompletableFuture<List<WaitingTimer>> timers(String prefix, @Nullable String after) {
+        return running.timers(Objects.requireNonNull(prefix), after);
     }
 
     /**
