@@ -34,6 +34,8 @@ module io.consenso.api {
     exports io.consenso.forwarding;
     exports io.consenso.internal.calls to
             io.consenso.coordination;
+    exports io.consenso.internal.disk to
+            io.consenso.storage.rocksdb;
     exports io.consenso.internal.json to
             io.consenso.jackson2,
             io.consenso.jackson3;

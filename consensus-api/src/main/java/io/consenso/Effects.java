@@ -21,7 +21,10 @@ public interface Effects {
     /** The maximum size of all events of one command. Each counts with 32 bytes more. */
     int COMMAND_EVENT_BYTES_MAX = 16 << 20;
 
-    /** The maximum size of all timers of a group. Each counts with its name, its command and 160 bytes more. */
+    /**
+     * The maximum size of all timers of a group in the heap. Each counts with its name, its command and 160 bytes more.
+     * Timers on disk have no such limit, but one command can set and cancel only twice this size.
+     */
     int TIMER_BYTES_MAX = 32 << 20;
 
     /** Appends an event to the change feed of the group. */

@@ -32,6 +32,7 @@ class PackageLineTest {
             "io.consenso.forwarding",
             "io.consenso.internal",
             "io.consenso.internal.calls",
+            "io.consenso.internal.disk",
             "io.consenso.internal.json",
             "io.consenso.internal.metrics",
             "io.consenso.internal.query",

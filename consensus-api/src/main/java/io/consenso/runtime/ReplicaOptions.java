@@ -7,6 +7,7 @@ import io.consenso.runtime.internal.wire.Format;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Limits, deadlines, snapshot triggers and the supported version of a {@link Replica}. The memory budget of {@link
@@ -168,6 +169,15 @@ public final class ReplicaOptions {
         return set.feedBytesMax;
     }
 
+    /** Returns empty if events on disk are kept for any time. */
+    public Optional<Duration> feedRetention() {
+        return set.feedRetention;
+    }
+
+    public long feedRetentionBytes() {
+        return set.feedRetentionBytes.orElse(set.feedRetention.isPresent() ? Long.MAX_VALUE : 1L << 30);
+    }
+
     public int parallelQueriesMax() {
         return set.parallelQueriesMax;
     }
@@ -265,6 +275,8 @@ public final class ReplicaOptions {
         private int groupsAtFullSpeed = 128;
         private boolean servesClients;
         private long feedBytesMax = 16L << 20;
+        private Optional<Duration> feedRetention = Optional.empty();
+        private OptionalLong feedRetentionBytes = OptionalLong.empty();
         private int parallelQueriesMax = 8;
         private Optional<Boolean> haltOnDivergence = Optional.empty();
         private boolean replyAfterSeal;
@@ -472,10 +484,29 @@ public final class ReplicaOptions {
 
         /**
          * Sets how many bytes of the most recent events this replica keeps for subscribers, in the heap and in each
-         * snapshot. At most 1 GiB. Default: 16 MiB.
+         * snapshot. At most 1 GiB. Default: 16 MiB. A {@code RocksStateMachine} keeps at most 4 MiB there, and older events on
+         * disk; see {@link #feedRetentionBytes}.
          */
         public Builder feedBytesMax(long bytes) {
             feedBytesMax = bytes;
+            return this;
+        }
+
+        /**
+         * Sets for how long a {@code RocksStateMachine} keeps events, in log time. Default: no limit. If {@link
+         * #feedRetentionBytes} is set too, events are dropped as soon as either limit is passed.
+         */
+        public Builder feedRetention(Duration age) {
+            feedRetention = Optional.of(bounded(age));
+            return this;
+        }
+
+        /**
+         * Sets how many bytes of events a {@code RocksStateMachine} keeps on disk, before compression. They are part of
+         * each snapshot and backup. Default: 1 GiB, or no limit if {@link #feedRetention} is set.
+         */
+        public Builder feedRetentionBytes(long bytes) {
+            feedRetentionBytes = OptionalLong.of(bytes);
             return this;
         }
 
@@ -538,6 +569,8 @@ public final class ReplicaOptions {
             if (feedBytesMax > 1L << 30) {
                 throw new IllegalArgumentException("feedBytesMax must be at most 1 GiB, is " + feedBytesMax);
             }
+            feedRetention.ifPresent(age -> requirePositive("feedRetention", age.toMillis()));
+            feedRetentionBytes.ifPresent(bytes -> requirePositive("feedRetentionBytes", bytes));
             requirePositive("parallelQueriesMax", parallelQueriesMax);
             return new ReplicaOptions(copy());
         }

@@ -12,6 +12,8 @@ public enum Metric {
     REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once"),
     TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),
     TIMER_FAILURES(Kind.COUNTER, "timer.failures", "Timers whose command has thrown on this replica"),
+    FEED_BYTES(Kind.GAUGE, "feed.bytes", "The events that this replica keeps, in the heap and on disk"),
+    FEED_OLDEST_SECONDS(Kind.GAUGE, "feed.oldest.seconds", "The age of the oldest event that this replica keeps"),
     MEMTABLE_BYTES(Kind.GAUGE, "rocksdb.memtable.bytes", "Rows that are not in a file yet"),
     STALL_SECONDS(Kind.COUNTER, "rocksdb.stall.seconds", "For how long writes have waited for flushes and compactions"),
     COMPACTIONS_RUNNING(Kind.GAUGE, "rocksdb.compaction.running", "Compactions in progress"),

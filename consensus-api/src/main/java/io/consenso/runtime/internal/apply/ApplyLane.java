@@ -124,7 +124,7 @@ public final class ApplyLane {
         Replay replay = new Replay(tail.lastIndex(), host.wallMillis(), events::hasCaughtUp);
         Outcomes outcomes = new Outcomes(context, replay, events::mismatchChanged);
         trust = outcomes.trust();
-        features = new StateFeatures(context, replication, outcomes, time, new FromCheck());
+        features = new StateFeatures(context, replication, outcomes, time, this::logMillis, new FromCheck());
         replyMemory = new ReplyMemory(context.node().budget().open(MemoryBudget.Use.STORED_REPLIES));
         sessions = new Sessions(replyMemory);
         replyExpiry = new ReplyExpiry(lane, replyMemory, sessions, position);
@@ -168,7 +168,11 @@ public final class ApplyLane {
     }
 
     private void publishTime() {
-        time.publish(sessions.timeMillis());
+        time.publish(logMillis());
+    }
+
+    private long logMillis() {
+        return sessions.timeMillis();
     }
 
     public StateFeatures features() {

@@ -5,7 +5,9 @@ package io.consenso.runtime.internal.apply;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
+import io.consenso.ReplicatedState;
 import io.consenso.Version;
+import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.time.Timer;
@@ -14,10 +16,11 @@ import io.consenso.runtime.internal.wire.Format;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.Style;
-import java.util.ArrayDeque;
+import io.consenso.spi.Host;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,22 +34,35 @@ final class CommandEffects implements Effects {
     private final Feed feed;
     private final Outcomes outcomes;
     private final Timers timers;
+    private final ReplicatedState state;
+    private final LongSupplier logMillis;
+    private final Host host;
     private Version version = Version.FIRST;
+
+    /** Null unless timers and events belong on disk. They move there when the next entry begins. */
+    private @Nullable ReservedRows rows;
+
+    private boolean isMoveDue;
 
     // Of the current entry.
     private long index;
     private int eventCount;
+    private boolean hasLogTime;
 
     // Of the current call.
     private @Nullable Thread caller;
     private final List<Bytes> events = new ArrayList<>();
     private long eventBytes;
     private boolean hasLease;
-    private final ArrayDeque<Runnable> undo = new ArrayDeque<>();
+    private boolean hasTimers;
 
-    CommandEffects(Style style, Feed feed, Outcomes outcomes, Timers timers) {
+    CommandEffects(
+            Host host, ReplicationStyle replication, Feed feed, Outcomes outcomes, Timers timers, LongSupplier logMillis) {
+        this.host = host;
         this.timers = timers;
-        this.style = style;
+        this.logMillis = logMillis;
+        style = replication.style();
+        state = replication.state();
         this.feed = feed;
         this.outcomes = outcomes;
     }
@@ -58,11 +74,21 @@ final class CommandEffects implements Effects {
     /** Sets the version of the group at the applied position. */
     void follow(Version group) {
         version = group;
+        rows = EffectsDisk.at(group, state).orElse(null);
+        isMoveDue = true;
+        hasLogTime = false;
     }
 
     void beginEntry(long entryIndex, @Nullable LeaseStamp lease) {
         index = entryIndex;
         eventCount = 0;
+        hasLogTime = true;
+        if (isMoveDue && rows != null) {
+            timers.moveTo(rows);
+            feed.moveTo(rows);
+        }
+        isMoveDue = false;
+        feed.dropExpired(logMillis.getAsLong());
         timers.beginEntry(lease);
     }
 
@@ -74,11 +100,14 @@ final class CommandEffects implements Effects {
     /** Keeps or discards the effects of the call. */
     void end(boolean hasReturned) {
         caller = null;
+        if (hasTimers) {
+            hasTimers = false;
+            timers.endCall(hasReturned);
+        }
         if (!hasReturned) {
-            undo.forEach(Runnable::run);
             outcomes.calls().discard();
         } else if (!events.isEmpty()) {
-            feed.add(index, eventCount, events);
+            feed.add(index, eventCount, events, eventMillis());
             eventCount += events.size();
         }
         if (hasReturned && hasLease) {
@@ -87,7 +116,11 @@ final class CommandEffects implements Effects {
         hasLease = false;
         events.clear();
         eventBytes = 0;
-        undo.clear();
+    }
+
+    /** An entry with a version does not advance the log time. With an old time, the retention would drop its events early. */
+    private long eventMillis() {
+        return hasLogTime ? logMillis.getAsLong() : Math.max(logMillis.getAsLong(), host.wallMillis());
     }
 
     @Override
@@ -108,7 +141,7 @@ final class CommandEffects implements Effects {
     public void schedule(String name, long atMillis, Bytes command) {
         requireTimers();
         String stored = Timers.storedName(name);
-        put(stored, timers.create(stored, atMillis, command));
+        put(timers.create(stored, atMillis, command));
         outcomes.calls().timerSet(stored, atMillis, command);
     }
 
@@ -121,7 +154,7 @@ final class CommandEffects implements Effects {
                             + "; start all members with this build, and set no lower libraryVersion");
         }
         String stored = Timers.storedName(name);
-        put(stored, timers.createLease(stored, leaseMillis, command));
+        put(timers.createLease(stored, leaseMillis, command));
         hasLease = true;
         outcomes.calls().leaseSet(stored, leaseMillis, command);
     }
@@ -137,15 +170,15 @@ final class CommandEffects implements Effects {
     public boolean cancel(String name) {
         requireCall();
         String stored = Timers.storedName(name);
-        boolean wasSet = put(stored, null);
+        hasTimers = true;
+        boolean wasSet = timers.remove(stored);
         outcomes.calls().timerCancelled(stored, wasSet);
         return wasSet;
     }
 
-    private boolean put(String name, @Nullable Timer timer) {
-        Timer former = timers.put(name, timer);
-        undo.push(() -> timers.put(name, former));
-        return former != null;
+    private void put(Timer timer) {
+        hasTimers = true;
+        timers.put(timer);
     }
 
     @Override
@@ -178,7 +211,15 @@ final class CommandEffects implements Effects {
     }
 
     void restore(SnapshotHeader header, long snapshotIndex) {
-        timers.restore(header);
-        feed.restore(header.hasFeed() ? Optional.of(header.getFeed()) : Optional.empty(), snapshotIndex);
+        timers.restore(header, rows);
+        feed.restore(header, snapshotIndex, rows);
+    }
+
+    /** Passes on what a check of the state digests besides the state machine. Older builds digest none of it. */
+    void digestible(Consumer<ReplicatedState.Snapshot> parts) {
+        if (Format.EFFECTS_ON_DISK.isPartOf(version)) {
+            parts.accept(timers.digestible());
+            feed.digestible().ifPresent(parts);
+        }
     }
 }

@@ -375,6 +375,7 @@ public final class StateCapture {
         long index = snapshot.meta().index();
         LiveDirectory directory = live.orElseThrow(() -> new IllegalArgumentException(
                 "the snapshot at " + index + " is a directory, but the state machine is no DiskState"));
+        EffectsDisk.requireKept(header, index, machine);
         directory.restore(snapshot, () -> {
             if (header.getVersion().getApplication() > applier.version().application()) {
                 // As with a stream, versionRaised() may use the state, and the snapshot replaces what it changes.

@@ -16,7 +16,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class StateCheck {
     private final ReplicaContext context;
     private final ReplicatedState machine;
     private final Optional<Views> views;
+    private final @Nullable CommandEffects effects;
     private final Events events;
 
     // Guarded by this.
@@ -65,10 +68,11 @@ public final class StateCheck {
         void fault(Throwable cause);
     }
 
-    StateCheck(ReplicaContext context, ReplicatedState machine, Optional<Views> views, Events events) {
+    StateCheck(ReplicaContext context, ReplicatedState machine, Optional<Views> views, @Nullable CommandEffects effects, Events events) {
         this.context = context;
         this.machine = machine;
         this.views = views;
+        this.effects = effects;
         this.events = events;
     }
 
@@ -131,6 +135,9 @@ public final class StateCheck {
                 task.snapshot = machine.snapshot();
                 holdsSnapshot = true;
             }
+            if (effects != null) {
+                effects.digestible(task.ofEffects::add);
+            }
         } catch (Throwable t) {
             // The state is intact. If the replica halted, all would, and again after each restart.
             task.failure = t;
@@ -175,6 +182,7 @@ public final class StateCheck {
         private final long index;
         private final boolean hasStream;
         private final MessageDigest digest = sha256();
+        private final List<ReplicatedState.Snapshot> ofEffects = new ArrayList<>();
         private Views.@Nullable Shared view;
         private ReplicatedState.@Nullable Snapshot snapshot;
         private @Nullable Throwable failure;
@@ -217,6 +225,9 @@ public final class StateCheck {
                 snapshot.writeTo(out);
             }
             out.flush();
+            for (ReplicatedState.Snapshot part : ofEffects) {
+                part.writeTo(this);
+            }
             // A PrintStream, for example, hides the exception of a write.
             requireWanted();
             byte[] value = digest.digest();
@@ -243,6 +254,7 @@ public final class StateCheck {
 
         private void release() {
             try {
+                ofEffects.forEach(ReplicatedState.Snapshot::release);
                 if (snapshot != null) {
                     snapshot.release();
                 }

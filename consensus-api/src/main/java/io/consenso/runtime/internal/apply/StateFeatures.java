@@ -13,6 +13,7 @@ import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.time.GroupTime;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class StateFeatures {
             ReplicationStyle replication,
             Outcomes outcomes,
             GroupTime time,
+            LongSupplier logMillis,
             StateCheck.Events events) {
         this.outcomes = outcomes;
         ReplicatedState state = replication.state();
@@ -42,12 +44,18 @@ public final class StateFeatures {
                 ? null
                 : attach(
                         source.get(),
-                        new CommandEffects(replication.style(), new Feed(context), outcomes, time.timers()));
+                        new CommandEffects(
+                                context.host(),
+                                replication,
+                                new Feed(context, events::fault),
+                                outcomes,
+                                time.timers(),
+                                logMillis));
         views = state.feature(ViewableState.class).map(viewable -> new Views(context.name(), viewable));
         isAny = source.isPresent()
                 || views.isPresent()
                 || state.feature(DiskState.class).isPresent();
-        check = new StateCheck(context, state, views, events);
+        check = new StateCheck(context, state, views, effects, events);
         this.time = time;
         try {
             migrations = new Migrations(context, replication, outcomes, effects);

@@ -13,6 +13,7 @@ import io.consenso.PrimaryStateMachine;
 import io.consenso.ReplicatedState;
 import io.consenso.StateMachine;
 import io.consenso.ViewableState;
+import io.consenso.internal.disk.ReservedRows;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.spi.Surroundings;
 import java.io.IOError;
@@ -37,6 +38,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
     private final Optional<EffectSource> source;
     private final Optional<MigratingState> migrating;
     private final Optional<MetricSource> metrics;
+    private final Optional<ReservedRows> reserved;
     private long changes;
 
     private SurroundedState(S state) {
@@ -46,6 +48,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
         source = find(EffectSource.class).map(own -> effects -> surroundings.run(() -> own.attach(effects)));
         migrating = find(MigratingState.class).map(own -> new SurroundedMigration(own, this));
         metrics = find(MetricSource.class);
+        reserved = find(ReservedRows.class);
     }
 
     private <T> Optional<T> find(Class<T> type) {
@@ -54,7 +57,7 @@ abstract class SurroundedState<S extends ReplicatedState> {
 
     /** The state is asked only once, so its features do not change. */
     public <T> Optional<T> feature(Class<T> type) {
-        return Stream.of(disk, views, source, migrating, metrics)
+        return Stream.of(disk, views, source, migrating, metrics, reserved)
                 .<Object>flatMap(Optional::stream)
                 .filter(type::isInstance)
                 .map(type::cast)

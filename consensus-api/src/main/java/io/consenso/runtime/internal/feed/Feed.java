@@ -7,9 +7,13 @@ import io.consenso.ConsensusException;
 import io.consenso.EventPosition;
 import io.consenso.EventsLostException;
 import io.consenso.GroupIdentity;
+import io.consenso.ReplicatedState;
+import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
+import java.io.IOError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,36 +32,61 @@ public final class Feed {
     /** The precision of the time for which a request waits. */
     private static final long SWEEP_NANOS = Duration.ofMillis(100).toNanos();
 
+    /** For how long a reader may work on a page, and still count as waiting. */
+    private static final long READER_NANOS = Duration.ofSeconds(30).toNanos();
+
     private final ReplicaContext context;
+    private final Consumer<Throwable> fault;
     private final Host.Lane lane;
+    private final EventStore store;
+    private final Ancestors ancestors;
+
+    // Apply lane only.
+    private boolean hasNews;
+    private boolean knowsHistory;
 
     // Guarded by this.
-    private final KeptEvents kept;
     private final Set<Request> waiting = new LinkedHashSet<>();
     private long publishedIndex;
-    private boolean hasNews;
+    private long readerUntilNanos;
     private boolean isServing;
     private boolean isSweeping;
     private @Nullable ConsensusException closed;
 
+    /** Reads older events, so that the disk delays no reader that keeps up. Guarded by this. */
+    private Host.@Nullable Lane diskLane;
+
+    private boolean hasEnded;
+
     private record Request(EventPosition from, int bytesMax, long untilNanos, CompletableFuture<FeedPage> page) {}
 
-    public Feed(ReplicaContext context) {
+    /** @param fault halts the replica, on any thread */
+    public Feed(ReplicaContext context, Consumer<Throwable> fault) {
         this.context = context;
+        this.fault = fault;
         lane = context.host().lane(context.name() + "-feed");
-        kept = new KeptEvents(context.options().feedBytesMax());
+        store = new EventStore(context, lane, this::hasReaders);
+        ancestors = new Ancestors(context.identity());
+        readerUntilNanos = context.host().nanoTime();
     }
 
-    /** Adds the events of a command. Readers get them after {@link #publish}. */
-    public synchronized void add(long index, int firstOrdinal, List<Bytes> events) {
-        for (int i = 0; i < events.size(); i++) {
-            kept.add(index, firstOrdinal + i, events.get(i));
-        }
+    private synchronized boolean hasReaders() {
+        return !waiting.isEmpty() || readerUntilNanos - context.host().nanoTime() > 0;
+    }
+
+    /** Adds the events of a command with this log time. Readers get them after {@link #publish}. Apply lane. */
+    public void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
+        store.add(index, firstOrdinal, events, millis);
         hasNews = true;
     }
 
-    /** Lets readers have the events up to this entry. Call it when queries see the entry. */
+    /** Lets readers have the events up to this entry. Call it when queries see the entry. Apply lane. */
     public void publish(long index) {
+        store.published(index);
+        if (!knowsHistory && context.identity().get().isPresent()) {
+            knowsHistory = true;
+            hasNews = true;
+        }
         synchronized (this) {
             publishedIndex = index;
             boolean mustServe = hasNews && !isServing && !waiting.isEmpty();
@@ -69,19 +99,65 @@ public final class Feed {
         lane.defer(this::serve);
     }
 
-    public synchronized StoredFeed capture() {
-        return kept.capture();
+    /** Keeps the older events in these rows, until a snapshot is restored. Apply lane. */
+    public void moveTo(ReservedRows rows) {
+        store.moveTo(rows);
     }
 
-    /** Replaces the events by those of a snapshot. Readers get them after {@link #publish}. */
-    public synchronized void restore(Optional<StoredFeed> stored, long index) {
-        kept.restore(stored, index);
+    /**
+     * Lets the events on disk from this entry on outlive the retention; {@link Long#MAX_VALUE} for none. No snapshot has
+     * this index. After a restore, nothing is dropped before the next entry begins. Apply lane.
+     */
+    public void holdFrom(long index) {
+        store.holdFrom(index);
+    }
+
+    /** Drops the events on disk that have passed the retention at this log time. Apply lane. */
+    public void dropExpired(long logMillis) {
+        store.dropExpired(logMillis);
+    }
+
+    /** Returns the size of the kept events. */
+    public long bytes() {
+        return store.bytes();
+    }
+
+    /** Returns the age of the oldest kept event, or 0 if there is none. */
+    public long oldestAgeMillis() {
+        long now = context.host().wallMillis();
+        return now - Math.min(now, store.oldestMillis());
+    }
+
+    /**
+     * Returns what the events on disk add to the digest of a check. Replicas keep different amounts, and have compared each
+     * event when it was emitted. So it writes nothing, unless the rows differ from what was stored. Apply lane.
+     */
+    public Optional<ReplicatedState.Snapshot> digestible() {
+        return store.digestible();
+    }
+
+    /** Apply lane. */
+    public StoredFeed capture() {
+        StoredFeed.Builder stored = store.capture();
+        ancestors.capture(stored);
+        return stored.build();
+    }
+
+    /**
+     * Replaces the events by those of a snapshot. Readers get them after {@link #publish}. Apply lane.
+     *
+     * @param rows given if the feed is on disk from now on
+     */
+    public void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
+        store.restore(header, index, rows);
+        ancestors.restore(header, index);
         hasNews = true;
     }
 
     /**
      * Returns the events after a position, as soon as there are any, or an empty page at the given time. A page has at
      * most {@code bytesMax} bytes, unless it has only one event. Cancelling the future drops the request.
+     * For a position that an earlier history shares with this one, the page is empty and has that position in this history.
      *
      * @param untilNanos {@link Long#MAX_VALUE} to wait until the feed is closed
      */
@@ -104,6 +180,7 @@ public final class Feed {
 
     private synchronized void forget(Request request) {
         waiting.remove(request);
+        readerUntilNanos = context.host().nanoTime() + READER_NANOS;
     }
 
     private void serve() {
@@ -144,23 +221,90 @@ public final class Feed {
     }
 
     private void answer(Request request, boolean mayBeEmpty) {
-        Place from = Place.of(request.from());
-        List<Bytes> segments;
-        Place keptFrom;
-        long published;
-        synchronized (this) {
-            segments = kept.from(from, request.bytesMax());
-            keptFrom = kept.keptFrom();
-            published = publishedIndex;
-        }
         Optional<GroupIdentity> own = context.identity().get();
-        boolean isForeign = own.isPresent()
-                && request.from().history().filter(own.get()::differsFrom).isPresent();
-        if (isForeign || from.isBefore(keptFrom)) {
-            request.page().completeExceptionally(new EventsLostException(request.from(), keptFrom.in(own)));
+        Optional<GroupIdentity> foreign =
+                own.flatMap(known -> request.from().history().filter(known::differsFrom));
+        long published = published();
+        Place from = Place.of(request.from());
+        EventStore.Found found = store.find(from, request.bytesMax());
+        OlderEvents older = found.older();
+        if (foreign.isPresent() && published < context.identity().backupIndex()) {
+            // The ancestors come with the snapshot.
+            complete(request, List.of(), published, request.from().history(), mayBeEmpty);
+        } else if (foreign.isPresent()) {
+            changeHistory(request, ancestors.sharedEnd(foreign.get()), found.keptFrom());
+        } else if (from.isBefore(found.keptFrom())) {
+            lose(request, found.keptFrom());
+        } else if (older == null || from.index() > published) {
+            complete(request, found.segments(), published, own.or(request.from()::history), mayBeEmpty);
+        } else {
+            onDiskLane(() -> answerFrom(older, request, mayBeEmpty));
+        }
+    }
+
+    private synchronized long published() {
+        return publishedIndex;
+    }
+
+    private void changeHistory(Request request, Optional<Place> sharedEnd, Place keptFrom) {
+        Place from = Place.of(request.from());
+        if (sharedEnd.isEmpty() || sharedEnd.get().isBefore(from)) {
+            lose(request, sharedEnd.orElse(keptFrom));
+        } else {
+            request.page()
+                    .complete(new FeedPage(Bytes.EMPTY, from.in(context.identity().get())));
+        }
+    }
+
+    private void lose(Request request, Place next) {
+        EventPosition oldest = next.in(context.identity().get());
+        request.page().completeExceptionally(new EventsLostException(request.from(), oldest));
+    }
+
+    private void onDiskLane(Runnable task) {
+        Host.Lane reading;
+        synchronized (this) {
+            if (diskLane == null && !hasEnded) {
+                diskLane = context.host().lane(context.name() + "-feed-disk");
+            }
+            reading = diskLane;
+        }
+        if (reading != null) {
+            reading.defer(task);
+        }
+    }
+
+    private void answerFrom(OlderEvents older, Request request, boolean mayBeEmpty) {
+        if (request.page().isDone()) {
             return;
         }
-        FeedPage page = page(segments, from, published, request.bytesMax(), own.or(request.from()::history));
+        Place from = Place.of(request.from());
+        long published = published();
+        List<Bytes> blocks;
+        try {
+            // A page then ends with a block, so the next one does not read that block again.
+            blocks = older.read(from, request.bytesMax() / 2);
+        } catch (IOError e) {
+            fault.accept(e);
+            return;
+        }
+        if (!blocks.isEmpty()) {
+            complete(request, blocks, published, context.identity().get().or(request.from()::history), mayBeEmpty);
+            return;
+        }
+        Place keptFrom = store.find(from, 0).keptFrom();
+        if (from.isBefore(keptFrom)) {
+            lose(request, keptFrom);
+        } else {
+            request.page()
+                    .completeExceptionally(new ConsensusException.Overloaded(
+                            "the files with these events are missing, or a snapshot replaces them"));
+        }
+    }
+
+    private static void complete(
+            Request request, List<Bytes> segments, long published, Optional<GroupIdentity> history, boolean mayBeEmpty) {
+        FeedPage page = page(segments, Place.of(request.from()), published, request.bytesMax(), history);
         if (mayBeEmpty || !page.events().isEmpty()) {
             request.page().complete(page);
         }
@@ -206,6 +350,15 @@ public final class Feed {
     }
 
     public void close() {
+        Host.Lane reading;
+        synchronized (this) {
+            hasEnded = true;
+            reading = diskLane;
+        }
         lane.close();
+        if (reading != null) {
+            reading.close();
+        }
+        store.dropOverflow();
     }
 }

@@ -2,24 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
+import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The most recent events of a group, up to a size. They lie in segments whose written bytes never change, so readers and
+ * The most recent events of a group, in the heap. They lie in segments whose written bytes never change, so readers and
  * snapshots share them without a copy. Not thread-safe.
  */
 final class KeptEvents {
     private static final int SEGMENT_BYTES_MAX = 32 << 10;
 
-    private final long bytesMax;
     private final int segmentBytes;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>(1);
     private long bytes;
@@ -30,6 +29,8 @@ final class KeptEvents {
         private int length;
         private long lastIndex;
         private int lastOrdinal;
+        private long firstMillis;
+        private long lastMillis = Long.MIN_VALUE;
 
         Place end() {
             return new Place(lastIndex, lastOrdinal + 1);
@@ -41,7 +42,6 @@ final class KeptEvents {
     }
 
     KeptEvents(long bytesMax) {
-        this.bytesMax = bytesMax;
         segmentBytes = (int) Math.min(SEGMENT_BYTES_MAX, bytesMax / 8);
     }
 
@@ -50,11 +50,21 @@ final class KeptEvents {
         return keptFrom;
     }
 
-    void add(long index, int ordinal, Bytes event) {
+    /** Returns how much of the heap the events take. */
+    long bytes() {
+        return bytes;
+    }
+
+    boolean exceeds(long bytesMax) {
+        return bytes > bytesMax && segments.size() > 1;
+    }
+
+    void add(long index, int ordinal, Bytes event, long millis) {
         int size = EventReader.encodedLength(index, ordinal, event);
         Segment last = segments.peekLast();
         if (last == null || last.length + size > segmentBytes) {
             last = new Segment();
+            last.firstMillis = millis;
             segments.add(last);
         }
         if (last.length + size > last.array.length) {
@@ -65,11 +75,22 @@ final class KeptEvents {
         last.length = EventReader.put(last.array, last.length, index, ordinal, event);
         last.lastIndex = index;
         last.lastOrdinal = ordinal;
-        while (bytes > bytesMax && segments.size() > 1) {
-            Segment oldest = segments.remove();
-            bytes -= oldest.array.length;
-            keptFrom = oldest.end();
-        }
+        last.lastMillis = Math.max(last.lastMillis, millis);
+    }
+
+    /** Returns the first segment, or null if there is none. */
+    @Nullable
+    EventBlock oldest() {
+        Segment first = segments.peek();
+        return first == null
+                ? null
+                : new EventBlock(keptFrom, first.end(), first.written(), first.firstMillis, first.lastMillis);
+    }
+
+    void removeOldest() {
+        Segment oldest = segments.remove();
+        bytes -= oldest.array.length;
+        keptFrom = oldest.end();
     }
 
     /** Returns the segments from the one with the first event after this place on, until they exceed the size. */
@@ -91,23 +112,29 @@ final class KeptEvents {
         return found;
     }
 
-    StoredFeed capture() {
-        StoredFeed.Builder stored = StoredFeed.newBuilder().setKeptFrom(Place.encode(keptFrom.in(Optional.empty())));
-        segments.forEach(
-                segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length)));
-        return stored.build();
+    StoredFeed.Builder capture() {
+        StoredFeed.Builder stored = StoredFeed.newBuilder().setKeptFrom(keptFrom.stored());
+        segments.forEach(segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length))
+                .addSegmentMillis(segment.firstMillis)
+                .addSegmentMillis(segment.lastMillis));
+        return stored;
     }
 
-    /** Replaces all events by those of a snapshot at this index. */
-    void restore(Optional<StoredFeed> stored, long index) {
+    /** Replaces all events by those of a snapshot at this index. Events without a time get that of the snapshot. */
+    void restore(SnapshotHeader header, long index) {
         segments.clear();
         bytes = 0;
-        keptFrom =
-                stored.map(feed -> Place.of(Place.decode(feed.getKeptFrom()))).orElse(Place.after(index));
-        for (ByteString segment : stored.map(StoredFeed::getSegmentsList).orElse(List.of())) {
-            for (EventReader reader = new EventReader(Bytes.wrap(segment.toByteArray())); reader.hasNext(); ) {
+        StoredFeed feed = header.getFeed();
+        keptFrom = header.hasFeed() ? Place.of(Place.decode(feed.getKeptFrom())) : Place.after(index);
+        boolean hasTimes = feed.getSegmentMillisCount() == 2 * feed.getSegmentsCount();
+        for (int i = 0; i < feed.getSegmentsCount(); i++) {
+            long firstMillis = hasTimes ? feed.getSegmentMillis(2 * i) : header.getTimeMillis();
+            long lastMillis = hasTimes ? feed.getSegmentMillis(2 * i + 1) : header.getTimeMillis();
+            for (var reader = new EventReader(Bytes.wrap(feed.getSegments(i).toByteArray())); reader.hasNext(); ) {
                 reader.next();
-                add(reader.index(), reader.after().ordinal() - 1, reader.value());
+                add(reader.index(), reader.after().ordinal() - 1, reader.value(), lastMillis);
+                Segment last = segments.getLast();
+                last.firstMillis = Math.min(last.firstMillis, firstMillis);
             }
         }
     }

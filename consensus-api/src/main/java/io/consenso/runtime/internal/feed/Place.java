@@ -27,6 +27,14 @@ public record Place(long index, int ordinal) {
         return new EventPosition(history, index, ordinal);
     }
 
+    FeedPlace stored() {
+        return encode(in(Optional.empty()));
+    }
+
+    static Place ofStored(FeedPlace place) {
+        return of(decode(place));
+    }
+
     public static FeedPlace encode(EventPosition position) {
         FeedPlace.Builder place =
                 FeedPlace.newBuilder().setIndex(position.index()).setOrdinal(position.ordinal());

@@ -15,6 +15,7 @@ import java.util.Optional;
  */
 public final class KnownIdentity {
     private volatile long groupId;
+    private volatile long backupIndex;
     private volatile Optional<GroupIdentity> identity = Optional.empty();
 
     /** Returns the identity, or empty if this replica is not a member yet. */
@@ -27,7 +28,16 @@ public final class KnownIdentity {
         return groupId;
     }
 
+    /** Returns the last entry of the backup from which the group was restored, or 0. */
+    public long backupIndex() {
+        return backupIndex;
+    }
+
     public synchronized void joined(GroupConfig group) {
+        // A restore begins a new list.
+        if (group.getContinuationsCount() > 0 && group.getContinuations(0).getOfBackup()) {
+            backupIndex = group.getContinuations(0).getLastIndex();
+        }
         int count = group.getContinuationsCount();
         long historyId = count == 0 ? 0 : group.getContinuations(count - 1).getStorageId();
         identity = Optional.of(new GroupIdentity(groupId, historyId));

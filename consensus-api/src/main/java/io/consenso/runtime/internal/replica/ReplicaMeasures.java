@@ -7,6 +7,7 @@ import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.MetricSource;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.internal.metrics.SampledLatency;
+import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.request.RequestCounts;
 import io.consenso.spi.SnapshotStore;
 import java.util.Optional;
@@ -43,6 +44,10 @@ final class ReplicaMeasures extends ReplicaFigures {
             case TIMERS -> (double) parts.apply.features().time().timers().count();
             case TIMER_FAILURES ->
                 (double) parts.apply.features().time().failures().count();
+            case FEED_BYTES ->
+                parts.apply.features().feed().map(Feed::bytes).orElse(0L).doubleValue();
+            case FEED_OLDEST_SECONDS ->
+                parts.apply.features().feed().map(Feed::oldestAgeMillis).orElse(0L) / 1e3;
             default -> Double.NaN;
         };
     }

@@ -12,6 +12,7 @@ import io.consenso.PeerId;
 import io.consenso.ReadMode;
 import io.consenso.RequestFuture;
 import io.consenso.StateView;
+import io.consenso.WaitingTimer;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.feed.FeedPage;
 import io.consenso.runtime.internal.feed.Subscriptions;
@@ -61,19 +62,29 @@ final class ReplicaReads {
      */
     CompletableFuture<Bytes> query(
             Bytes query, ReadMode mode, @Nullable Runnable remoteCheck, @Nullable Function<StateView, Bytes> function) {
+        return query(query, mode, remoteCheck, function, null);
+    }
+
+    private CompletableFuture<Bytes> query(
+            Bytes query,
+            ReadMode mode,
+            @Nullable Runnable remoteCheck,
+            @Nullable Function<StateView, Bytes> function,
+            @Nullable Runnable atBarrier) {
         CompletableFuture<Bytes> future = new RequestFuture<>();
         try {
             kind.requireServes(context.self(), leader);
             if (mode.history().isPresent()) {
                 long began = context.host().nanoTime();
                 return new HistoryQuery(context.identity(), mode.history().get(), query)
-                        .run(bytes -> query(bytes, atIndex(mode, began), remoteCheck, function));
+                        .run(bytes -> query(bytes, atIndex(mode, began), remoteCheck, function, atBarrier));
             }
             long now = context.host().nanoTime();
             long deadline =
                     mode.timeout().isPresent() ? now + mode.timeout().get().toNanos() : context.deadline(now);
             Reads.Read read = new Reads.Read(query, mode.trustsLease(), remoteCheck, future, deadline);
             read.readWith(function);
+            read.runAtBarrier(atBarrier);
             read.began(now, mode.timeout().isPresent());
             if (remoteCheck != null || virtualCallers.tryEnter()) {
                 submit(read, mode, now);
@@ -117,6 +128,12 @@ final class ReplicaReads {
             return Bytes.EMPTY;
         });
         return MappedFuture.of(ran, empty -> result.get());
+    }
+
+    CompletableFuture<List<WaitingTimer>> timers(String prefix, @Nullable String after) {
+        AtomicReference<List<WaitingTimer>> page = new AtomicReference<>(List.of());
+        Runnable list = () -> page.set(apply.features().time().timers().page(prefix, after));
+        return MappedFuture.of(query(Reads.BARRIER, ReadMode.LINEARIZABLE, null, null, list), passed -> page.get());
     }
 
     Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {

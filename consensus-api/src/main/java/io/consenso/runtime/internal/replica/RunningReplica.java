@@ -22,6 +22,7 @@ import io.consenso.Standing;
 import io.consenso.StateView;
 import io.consenso.Status;
 import io.consenso.Version;
+import io.consenso.WaitingTimer;
 import io.consenso.engine.Progress;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.internal.apply.ApplyLane;
@@ -147,6 +148,10 @@ public final class RunningReplica implements ServedReplica {
     /** Runs a function on a view of the state. */
     public <T> CompletableFuture<T> read(ReadMode mode, Function<StateView, T> function) {
         return reads.read(mode, function);
+    }
+
+    public CompletableFuture<List<WaitingTimer>> timers(String prefix, @Nullable String after) {
+        return reads.timers(prefix, after);
     }
 
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {

@@ -97,6 +97,7 @@ public final class Reads {
     public static final class Read {
         private final Bytes query;
         private @Nullable Function<StateView, Bytes> function;
+        private @Nullable Runnable atBarrier;
         private final boolean trustsLease;
         private final @Nullable Runnable remoteCheck;
         private final long deadlineNanos;
@@ -157,7 +158,15 @@ public final class Reads {
             if (remoteCheck != null) {
                 remoteCheck.run();
             }
+            if (atBarrier != null) {
+                atBarrier.run();
+            }
             return isBarrier() ? Bytes.EMPTY : machine.query(query);
+        }
+
+        /** Lets a barrier run a task on the apply lane. Call it before the barrier is submitted. */
+        public void runAtBarrier(@Nullable Runnable task) {
+            atBarrier = task;
         }
 
         /** Lets a function read the view, in place of the query. Call it before the query is submitted. */

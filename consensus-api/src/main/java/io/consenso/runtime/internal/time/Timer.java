@@ -3,6 +3,9 @@
 package io.consenso.runtime.internal.time;
 
 import io.consenso.Bytes;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.List;
 
 /**
  * A command that waits for a time.
@@ -16,5 +19,21 @@ public record Timer(String name, Kind kind, long due, long number, long leaseNan
     public enum Kind {
         LOG_TIME,
         LEASE
+    }
+
+    /** Returns what this timer counts against a limit. */
+    long size() {
+        return (long) Bytes.ofUtf8(name).length() + command.length() + TimerStore.OVERHEAD_BYTES;
+    }
+
+    /** Writes all that is equal on all replicas. */
+    void writeTo(DataOutputStream out) throws IOException {
+        out.writeBoolean(kind == Kind.LEASE);
+        out.writeLong(due);
+        out.writeLong(leaseNanos);
+        for (Bytes field : List.of(Bytes.ofUtf8(name), command)) {
+            out.writeInt(field.length());
+            field.writeTo(out);
+        }
     }
 }

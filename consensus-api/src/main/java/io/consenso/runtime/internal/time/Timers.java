@@ -2,14 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.time;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.consenso.Bytes;
 import io.consenso.ConsensusException;
 import io.consenso.Effects;
+import io.consenso.ReplicatedState;
+import io.consenso.WaitingTimer;
+import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.internal.time.Timer.Kind;
 import io.consenso.runtime.proto.LeaseStamp;
 import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.StoredDiskTimers;
 import io.consenso.runtime.proto.StoredTimer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +31,12 @@ public final class Timers {
     /** For each kind. Leases that move count, too. */
     private static final int PER_ENTRY_MAX = 1_000;
 
-    private final TimerSet set;
+    private static final int PAGE_COUNT_MAX = 256;
+    private static final long PAGE_BYTES = 1 << 20;
+
+    private final TimerSet heap;
     private final LeaseClock leases;
+    private TimerStore set;
     private long nextNumber;
     private volatile long count;
     private volatile boolean hasLeases;
@@ -35,8 +46,9 @@ public final class Timers {
     private int timersLeft;
     private int leasesLeft;
 
-    Timers(TimerSet set, LeaseClock leases) {
-        this.set = set;
+    Timers(TimerSet heap, LeaseClock leases) {
+        this.heap = heap;
+        set = heap;
         this.leases = leases;
     }
 
@@ -71,9 +83,43 @@ public final class Timers {
         return timer;
     }
 
-    /** Sets or removes the timer with this name. Returns the former one. */
-    public @Nullable Timer put(String name, @Nullable Timer timer) {
-        return timer == null ? set.remove(name) : set.put(timer);
+    /** Sets a timer, in place of the one with its name, until {@link #endCall}. */
+    public void put(Timer timer) {
+        set.put(timer);
+    }
+
+    /** Removes a timer, until {@link #endCall}. Returns whether there was one with this name. */
+    public boolean remove(String name) {
+        return set.remove(name);
+    }
+
+    /** Keeps or undoes the changes of a call. */
+    public void endCall(boolean hasReturned) {
+        if (hasReturned) {
+            set.commit();
+        } else {
+            set.rollBack();
+        }
+    }
+
+    /** Keeps the timers in these rows, until a snapshot is restored. */
+    public void moveTo(ReservedRows rows) {
+        if (set instanceof TimerSet) {
+            set = new DiskTimers(rows, StoredDiskTimers.getDefaultInstance());
+            heap.all().forEachOrdered(this::store);
+            heap.clear();
+        }
+    }
+
+    private void store(Timer timer) {
+        set.put(timer);
+        set.commit();
+    }
+
+    private Timer take(Timer timer) {
+        set.remove(timer.name());
+        set.commit();
+        return timer;
     }
 
     public void beginEntry(@Nullable LeaseStamp stamp) {
@@ -88,7 +134,7 @@ public final class Timers {
         Timer first = timersLeft > 0 ? set.first(Kind.LOG_TIME) : null;
         if (first != null && first.due() <= timeMillis && first.number() < numberLimit) {
             timersLeft--;
-            return set.remove(first.name());
+            return take(first);
         }
         timersLeft = 0;
         return pollLease();
@@ -102,10 +148,10 @@ public final class Timers {
             }
             long end = leases.earliestEnd(lease.leaseNanos());
             if (end <= lease.due()) {
-                return set.remove(lease.name());
+                return take(lease);
             }
             // With a new number, because a snapshot keeps only the order of the timers.
-            set.put(new Timer(lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), lease.command()));
+            store(new Timer(lease.name(), Kind.LEASE, end, nextNumber++, lease.leaseNanos(), lease.command()));
         }
         return null;
     }
@@ -140,26 +186,45 @@ public final class Timers {
         return hasLeases;
     }
 
+    /** Returns the next timers by name; see {@code Replica.timers}. */
+    public List<WaitingTimer> page(String prefix, @Nullable String after) {
+        List<WaitingTimer> page = new ArrayList<>();
+        Iterator<Timer> named = set.named(storedName(prefix), after, PAGE_COUNT_MAX);
+        for (long bytes = 0; bytes < PAGE_BYTES && page.size() < PAGE_COUNT_MAX && named.hasNext(); ) {
+            Timer timer = named.next();
+            boolean isLease = timer.kind() == Kind.LEASE;
+            long millis = isLease ? TimeUnit.NANOSECONDS.toMillis(timer.leaseNanos()) : timer.due();
+            page.add(new WaitingTimer(timer.name(), isLease, millis, timer.command()));
+            bytes += timer.size();
+        }
+        return List.copyOf(page);
+    }
+
+    /** Returns the timers in a form that is equal on all replicas, wherever they keep them. */
+    public ReplicatedState.Snapshot digestible() {
+        return set.digestible();
+    }
+
     public void capture(SnapshotHeader.Builder header) {
-        set.all().forEachOrdered(timer -> header.addTimers(encode(timer)));
+        set.capture(header);
+        if (header.hasDiskTimers()) {
+            header.getDiskTimersBuilder().setNextNumber(nextNumber);
+        }
         leases.capture(header);
     }
 
-    private static StoredTimer.Builder encode(Timer timer) {
-        StoredTimer.Builder stored = StoredTimer.newBuilder()
-                .setName(timer.name())
-                .setCommand(UnsafeByteOperations.unsafeWrap(timer.command().asByteBuffer()));
-        return timer.kind() == Kind.LEASE
-                ? stored.setLeaseNanos(timer.leaseNanos()).setDueNanos(timer.due())
-                : stored.setAtMillis(timer.due());
-    }
-
-    public void restore(SnapshotHeader header) {
-        set.clear();
+    /** @param rows must be given if the snapshot has timers on disk */
+    public void restore(SnapshotHeader header, @Nullable ReservedRows rows) {
+        heap.clear();
+        set = heap;
+        if (header.hasDiskTimers()) {
+            set = new DiskTimers(Objects.requireNonNull(rows), header.getDiskTimers());
+            nextNumber = header.getDiskTimers().getNextNumber();
+        }
         leases.restore(header.getLeaseClock());
         for (StoredTimer stored : header.getTimersList()) {
             Bytes command = Bytes.wrap(stored.getCommand().toByteArray());
-            set.put(
+            store(
                     stored.hasLeaseNanos()
                             ? create(
                                     stored.getName(), Kind.LEASE, stored.getDueNanos(), stored.getLeaseNanos(), command)

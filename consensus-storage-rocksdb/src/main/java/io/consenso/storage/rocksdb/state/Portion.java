@@ -82,6 +82,27 @@ record Portion(List<Map.Entry<byte[], byte[]>> rows, End end) {
         return new Portion(rows, End.OF_RANGE);
     }
 
+    /** See {@link StateDatabase#readUncached}. */
+    static List<Map.Entry<byte[], byte[]>> readUncached(RocksDB db, ColumnFamilyHandle family, byte[] from, int bytes)
+            throws RocksDBException {
+        List<Map.Entry<byte[], byte[]>> rows = new ArrayList<>();
+        try (var uncached = new ReadOptions();
+                RocksIterator iterator =
+                        db.newIterator(family, uncached.setTotalOrderSeek(true).setFillCache(false))) {
+            long left = bytes;
+            for (iterator.seek(from); iterator.isValid(); iterator.next()) {
+                byte[] value = iterator.value();
+                rows.add(Map.entry(iterator.key(), value));
+                left -= value.length;
+                if (left <= 0) {
+                    break;
+                }
+            }
+            iterator.status();
+        }
+        return rows;
+    }
+
     /** Returns the keys of the range that lie before the first row. */
     KeyRange emptyStart(KeyRange range) {
         return rows.isEmpty() ? range : range.before(KeyRange.only(rows.get(0).getKey()));

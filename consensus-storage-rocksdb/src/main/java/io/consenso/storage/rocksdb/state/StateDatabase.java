@@ -207,6 +207,20 @@ final class StateDatabase {
         });
     }
 
+    /**
+     * Returns the latest rows from a key on, until their values have this size; none if the database is closed. Any thread,
+     * but only for a family that is never dropped.
+     */
+    List<Map.Entry<byte[], byte[]>> readUncached(String family, byte[] from, int bytes) {
+        lifecycle.readLock().lock();
+        try {
+            ColumnFamilyHandle handle = isClosed ? null : families.find(null, family);
+            return handle == null ? List.of() : call(() -> Portion.readUncached(db, handle, from, bytes));
+        } finally {
+            lifecycle.readLock().unlock();
+        }
+    }
+
     /** Returns how many bytes of writes may wait in the heap. */
     long bufferBytes() {
         return options.bufferBytes();

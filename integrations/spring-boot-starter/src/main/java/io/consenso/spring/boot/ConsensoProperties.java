@@ -146,6 +146,8 @@ record ConsensoProperties(
      * @param version Newest version of commands and state that the state machines of the application understand.
      * @param libraryVersion Newest version of Consenso's formats that this member accepts. By default, the newest of this build.
      * @param replyAfterSeal Whether a reply waits until the log also has its outcome, which takes a second round. The same on all members.
+     * @param feedRetention How long a state machine in RocksDB keeps events. By default, for any time.
+     * @param feedRetentionBytes How much of its events a state machine in RocksDB keeps on disk. By default 1 GB, or any size if feed-retention is set.
      */
     record Replica(
             @DefaultValue("4MB") DataSize commandBytesMax,
@@ -158,7 +160,9 @@ record ConsensoProperties(
             @DefaultValue @Delimiter(Delimiter.NONE) List<String> preferredLeaders,
             @DefaultValue("1") int version,
             @Nullable Integer libraryVersion,
-            @DefaultValue("false") boolean replyAfterSeal) {}
+            @DefaultValue("false") boolean replyAfterSeal,
+            @Nullable Duration feedRetention,
+            @Nullable DataSize feedRetentionBytes) {}
 
     /**
      * Locks, leader latches, counters and maps.

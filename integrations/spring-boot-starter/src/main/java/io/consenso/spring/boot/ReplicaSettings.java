@@ -52,6 +52,8 @@ record ReplicaSettings(ConsensoProperties properties, GroupBeans beans, ObjectPr
                 .replyAfterSeal(replica.replyAfterSeal())
                 .compressSnapshots(replica.compressSnapshots());
         Optional.ofNullable(replica.libraryVersion()).ifPresent(options::libraryVersion);
+        Optional.ofNullable(replica.feedRetention()).ifPresent(options::feedRetention);
+        Optional.ofNullable(replica.feedRetentionBytes()).map(DataSize::toBytes).ifPresent(options::feedRetentionBytes);
         return StartFailure.checking("An option under consenso", options::build);
     }
 

@@ -1,0 +1,58 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.internal.disk;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that the library keeps beside the tables of a state. A state offers them as a feature. They are part of each
+ * captured directory, but of no stream, and no migration touches them. Keys sort as unsigned bytes.
+ *
+ * <p>Call the methods on the apply lane while the state is open, unless they say otherwise. Write only between the calls of
+ * the state machine. An error of the disk is thrown as {@link java.io.IOError}.
+ */
+public interface ReservedRows {
+    /** A set of rows. It has no files before its first write. */
+    enum Family {
+        TIMERS,
+        TIMER_NAMES,
+        EVENTS
+    }
+
+    /** Returns the value of a key, or null. */
+    byte @Nullable [] get(Family family, byte[] key);
+
+    /** Returns the rows from one key on, and below another one. The stream is valid until the next write. */
+    Stream<Map.Entry<byte[], byte[]>> scan(Family family, byte[] from, byte[] until);
+
+    /** Sets a row, or deletes it if the value is null. Call {@link #save} before the state machine runs again. */
+    void put(Family family, byte[] key, byte @Nullable [] value);
+
+    /** Keeps the writes of {@link #put}. */
+    void save();
+
+    /** Writes a row that {@link #readAppended} finds at once. */
+    void append(Family family, byte[] key, byte[] value);
+
+    /** Deletes all rows below a key, in a time that does not depend on their number. */
+    void deleteBelow(Family family, byte[] key);
+
+    /**
+     * Returns the appended rows from a key on, until their values have this size. Returns none if the state is closed. Does
+     * not fill the cache. Any thread.
+     */
+    List<Map.Entry<byte[], byte[]>> readAppended(Family family, byte[] from, int bytes);
+
+    /** Returns the current rows, which later writes do not change. */
+    View view();
+
+    /** The rows at one position of the log. Any thread. */
+    interface View {
+        Stream<Map.Entry<byte[], byte[]>> all(Family family);
+
+        void release();
+    }
+}

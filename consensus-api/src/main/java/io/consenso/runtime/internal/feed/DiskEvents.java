@@ -1,0 +1,197 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ReplicatedState;
+import io.consenso.internal.disk.ReservedRows;
+import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.runtime.proto.StoredEventRun;
+import io.consenso.runtime.proto.StoredFeed;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps events in the database of the state. A block is one row, whose key is its end and its start, each as an index in
+ * eight bytes and an ordinal in four. Blocks are dropped in <em>runs</em> of about a 32nd of all. The header of a snapshot
+ * lists the runs, so dropping reads nothing. Apply lane only, unless a method says otherwise.
+ */
+final class DiskEvents implements OlderEvents {
+    private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int RUNS = 32;
+
+    /** Events that are held for long would otherwise have ever more runs for their times. */
+    private static final int TIMED_RUNS_MAX = 1_024;
+
+    private final ReservedRows rows;
+    private final long runMillis;
+    private final ArrayDeque<Run> runs = new ArrayDeque<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile @Nullable Place keptFrom;
+    private volatile long oldestMillis = Long.MAX_VALUE;
+
+    /** Consecutive blocks, with the sum of their checksums. */
+    record Run(Place end, long bytes, long checksum, long firstMillis, long lastMillis) {
+        Run and(Run next) {
+            return new Run(
+                    next.end,
+                    bytes + next.bytes,
+                    checksum + next.checksum,
+                    firstMillis,
+                    Math.max(lastMillis, next.lastMillis));
+        }
+    }
+
+    /** Reads nothing yet, because the files of a snapshot open after its header is restored. */
+    DiskEvents(ReservedRows rows, StoredFeed stored, long retentionMillis) {
+        this.rows = rows;
+        runMillis = retentionMillis / RUNS;
+        for (StoredEventRun run : stored.getDiskRunsList()) {
+            runs.add(new Run(
+                    Place.ofStored(run.getEnd()),
+                    run.getBytes(),
+                    run.getChecksum(),
+                    run.getFirstMillis(),
+                    run.getLastMillis()));
+        }
+        bytes.set(runs.stream().mapToLong(Run::bytes).sum());
+        if (!runs.isEmpty()) {
+            beginAt(Place.ofStored(stored.getDiskFrom()));
+        }
+    }
+
+    private void beginAt(Place start) {
+        keptFrom = runs.isEmpty() ? null : start;
+        oldestMillis = runs.isEmpty() ? Long.MAX_VALUE : runs.getFirst().firstMillis();
+    }
+
+    @Override
+    public void append(EventBlock block) {
+        byte[] key = put(put(ByteBuffer.allocate(2 * PLACE_BYTES), block.end()), block.start())
+                .array();
+        byte[] value = block.events().toArray();
+        rows.append(Family.EVENTS, key, value);
+        Run added = new Run(block.end(), value.length, checksum(key, value), block.firstMillis(), block.lastMillis());
+        Run last = runs.peekLast();
+        runs.add(last == null || isComplete(last, added) ? added : runs.removeLast().and(added));
+        bytes.addAndGet(value.length);
+        if (last == null) {
+            beginAt(block.start());
+        }
+    }
+
+    private boolean isComplete(Run run, Run next) {
+        return run.bytes() >= bytes() / RUNS
+                || (next.lastMillis() - run.firstMillis() > runMillis && runs.size() < TIMED_RUNS_MAX);
+    }
+
+    /** Drops the oldest runs as long as the condition holds. It may ask for the {@link #bytes} that are left. */
+    void dropWhile(Predicate<Run> isExpired) {
+        Place end = null;
+        while (!runs.isEmpty() && isExpired.test(runs.getFirst())) {
+            Run oldest = runs.remove();
+            bytes.addAndGet(-oldest.bytes());
+            end = oldest.end();
+        }
+        if (end != null) {
+            beginAt(end);
+            rows.deleteBelow(Family.EVENTS, firstKeyBeyond(end));
+        }
+    }
+
+    @Override
+    public @Nullable Place keptFrom() {
+        return keptFrom;
+    }
+
+    /** Returns the size of the events. Any thread. */
+    long bytes() {
+        return bytes.get();
+    }
+
+    /** Returns the log time of the first event, or {@link Long#MAX_VALUE}. Any thread. */
+    long oldestMillis() {
+        return oldestMillis;
+    }
+
+    /** The rows may be dropped or replaced meanwhile, so only their keys prove that no event is missing. */
+    @Override
+    public List<Bytes> read(Place from, int wanted) {
+        List<Bytes> blocks = new ArrayList<>();
+        Place next = from;
+        for (Map.Entry<byte[], byte[]> row : rows.readAppended(Family.EVENTS, firstKeyBeyond(from), wanted)) {
+            ByteBuffer key = ByteBuffer.wrap(row.getKey());
+            Place end = new Place(key.getLong(), key.getInt());
+            if (next.isBefore(new Place(key.getLong(), key.getInt()))) {
+                break;
+            }
+            blocks.add(Bytes.wrap(row.getValue()));
+            next = end;
+        }
+        return blocks;
+    }
+
+    private static byte[] firstKeyBeyond(Place place) {
+        return put(ByteBuffer.allocate(PLACE_BYTES), new Place(place.index(), place.ordinal() + 1))
+                .array();
+    }
+
+    private static ByteBuffer put(ByteBuffer key, Place place) {
+        return key.putLong(place.index()).putInt(place.ordinal());
+    }
+
+    private static long checksum(byte[] key, byte[] value) {
+        var crc = new CRC32C();
+        crc.update(key);
+        crc.update(value);
+        return crc.getValue();
+    }
+
+    /** See {@link Feed#digestible}. */
+    ReplicatedState.Snapshot digestible() {
+        long appended = runs.stream().mapToLong(Run::checksum).sum();
+        ReservedRows.View view = rows.view();
+        return new ReplicatedState.Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                long difference = appended;
+                for (var found = view.all(Family.EVENTS).iterator(); found.hasNext(); ) {
+                    Map.Entry<byte[], byte[]> row = found.next();
+                    difference -= checksum(row.getKey(), row.getValue());
+                    // Throws if the check is cancelled.
+                    out.write(row.getKey(), 0, 0);
+                }
+                if (difference != 0) {
+                    Bytes.ofLong(difference).writeTo(out);
+                }
+            }
+
+            @Override
+            public void release() {
+                view.release();
+            }
+        };
+    }
+
+    void capture(StoredFeed.Builder stored) {
+        Place start = keptFrom;
+        if (start != null) {
+            stored.setDiskFrom(start.stored());
+        }
+        runs.forEach(run -> stored.addDiskRuns(StoredEventRun.newBuilder()
+                .setEnd(run.end().stored())
+                .setBytes(run.bytes())
+                .setChecksum(run.checksum())
+                .setFirstMillis(run.firstMillis())
+                .setLastMillis(run.lastMillis())));
+    }
+}

@@ -1,0 +1,210 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ReplicatedState;
+import io.consenso.internal.disk.ReservedRows;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.runtime.internal.node.ReplicaContext;
+import io.consenso.runtime.proto.SnapshotHeader;
+import io.consenso.runtime.proto.StoredFeed;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which events a replica keeps, and where. The newest are in the heap. Older ones go to the disk of the state, or
+ * else are dropped, except during a {@link Burst}. The lock is never held while a disk works. Apply lane only, unless a method
+ * says otherwise.
+ */
+final class EventStore {
+    /** With a disk, the heap only serves the readers that keep up. */
+    private static final long CACHE_BYTES_MAX = 4 << 20;
+
+    private final String name;
+    private final long heapBytesMax;
+    private final long retentionBytes;
+    private final long retentionMillis;
+    private final BooleanSupplier hasReaders;
+    private final Burst burst;
+    private long unpublishedBytes;
+    private long publishedIndex;
+    private long heldIndex = Long.MAX_VALUE;
+
+    // Changed under the lock. Only the overflow is also changed by other lanes.
+    private final KeptEvents kept;
+    private @Nullable DiskEvents disk;
+    private volatile @Nullable Overflow overflow;
+
+    /**
+     * What a reader finds at a place.
+     *
+     * @param segments the events in the heap, if they begin early enough
+     * @param older otherwise, what has the events
+     */
+    record Found(Place keptFrom, List<Bytes> segments, @Nullable OlderEvents older) {}
+
+    /** @param lane ends a burst */
+    EventStore(ReplicaContext context, Host.Lane lane, BooleanSupplier hasReaders) {
+        ReplicaOptions options = context.options();
+        name = context.name();
+        heapBytesMax = options.feedBytesMax();
+        retentionBytes = options.feedRetentionBytes();
+        retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
+        this.hasReaders = hasReaders;
+        burst = new Burst(context, lane, this::dropOverflow);
+        kept = new KeptEvents(heapBytesMax);
+    }
+
+    void add(long index, int firstOrdinal, List<Bytes> events, long millis) {
+        long before = kept.bytes();
+        synchronized (this) {
+            for (int i = 0; i < events.size(); i++) {
+                kept.add(index, firstOrdinal + i, events.get(i), millis);
+            }
+        }
+        unpublishedBytes += kept.bytes() - before;
+        if (unpublishedBytes > (disk == null ? heapBytesMax : retentionBytes) / 2 && hasReaders.getAsBoolean()) {
+            burst.reach(unpublishedBytes);
+        }
+        evict();
+    }
+
+    private void evict() {
+        while (kept.exceeds(disk == null ? heapBytesMax : Math.min(heapBytesMax, CACHE_BYTES_MAX))) {
+            OlderEvents older = disk != null ? disk : overflowIfWanted();
+            // First, so that a reader always finds the events in one of the two.
+            if (older != null) {
+                older.append(Objects.requireNonNull(kept.oldest()));
+            }
+            removeOldest();
+        }
+    }
+
+    private synchronized void removeOldest() {
+        kept.removeOldest();
+    }
+
+    private @Nullable Overflow overflowIfWanted() {
+        if (burst.extraBytes() == 0) {
+            dropOverflow();
+            return null;
+        }
+        synchronized (this) {
+            if (overflow == null) {
+                overflow = new Overflow(name, burst::extraBytes);
+            }
+            return overflow;
+        }
+    }
+
+    /** Any thread. */
+    void dropOverflow() {
+        Overflow dropped;
+        synchronized (this) {
+            dropped = overflow;
+            overflow = null;
+        }
+        if (dropped != null) {
+            dropped.close();
+        }
+    }
+
+    void published(long index) {
+        publishedIndex = index;
+        unpublishedBytes = 0;
+    }
+
+    void holdFrom(long index) {
+        heldIndex = index;
+    }
+
+    /** Keeps the older events in these rows, until a snapshot is restored. */
+    void moveTo(ReservedRows rows) {
+        dropOverflow();
+        synchronized (this) {
+            if (disk == null) {
+                disk = new DiskEvents(rows, StoredFeed.getDefaultInstance(), retentionMillis);
+            }
+        }
+        evict();
+    }
+
+    /** Drops the events of a feed on disk that have passed the retention at this log time. */
+    void dropExpired(long logMillis) {
+        DiskEvents older = disk;
+        if (older == null || (retentionMillis == Long.MAX_VALUE && older.bytes() <= retentionBytes)) {
+            return;
+        }
+        long extraBytes = burst.extraBytes();
+        long keptMillis = extraBytes > 0 ? Long.MIN_VALUE : logMillis - retentionMillis;
+        older.dropWhile(run -> mayDrop(run.end())
+                && (run.lastMillis() < keptMillis || older.bytes() - run.bytes() - extraBytes >= retentionBytes));
+        while (older.keptFrom() == null) {
+            EventBlock oldest = kept.oldest();
+            if (oldest == null || oldest.lastMillis() >= keptMillis || !mayDrop(oldest.end())) {
+                break;
+            }
+            removeOldest();
+        }
+    }
+
+    private boolean mayDrop(Place end) {
+        return end.index() <= publishedIndex && end.index() < heldIndex;
+    }
+
+    /** Any thread. */
+    synchronized Found find(Place from, int bytes) {
+        OlderEvents older = disk != null ? disk : overflow;
+        Place olderFrom = older == null ? null : older.keptFrom();
+        Place keptFrom = olderFrom == null ? kept.keptFrom() : olderFrom;
+        if (!from.isBefore(kept.keptFrom())) {
+            return new Found(keptFrom, kept.from(from, bytes), null);
+        } else if (!from.isBefore(keptFrom)) {
+            burst.prolong();
+        }
+        return new Found(keptFrom, List.of(), older);
+    }
+
+    /** Any thread. */
+    synchronized long bytes() {
+        return kept.bytes() + (disk == null ? 0 : disk.bytes());
+    }
+
+    /** Returns the log time of the oldest event, or {@link Long#MAX_VALUE}. Any thread. */
+    synchronized long oldestMillis() {
+        EventBlock inHeap = kept.oldest();
+        return Math.min(
+                inHeap == null ? Long.MAX_VALUE : inHeap.firstMillis(),
+                disk == null ? Long.MAX_VALUE : disk.oldestMillis());
+    }
+
+    Optional<ReplicatedState.Snapshot> digestible() {
+        return Optional.ofNullable(disk).map(DiskEvents::digestible);
+    }
+
+    StoredFeed.Builder capture() {
+        StoredFeed.Builder stored = kept.capture();
+        if (disk != null) {
+            disk.capture(stored);
+        }
+        return stored;
+    }
+
+    /** @param rows given if the feed is on disk. They cannot be used yet, so the heap shrinks only in {@link #moveTo} */
+    void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
+        dropOverflow();
+        synchronized (this) {
+            kept.restore(header, index);
+            disk = rows == null ? null : new DiskEvents(rows, header.getFeed(), retentionMillis);
+            while (rows == null && kept.exceeds(heapBytesMax)) {
+                kept.removeOldest();
+            }
+        }
+    }
+}

@@ -1,0 +1,173 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import io.consenso.Bytes;
+import io.consenso.ForeignText;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the events of a {@link Burst} for a state in the heap, in temporary files. They are in no snapshot. If a file fails,
+ * all of them are lost, and their readers are told so. Thread-safe.
+ */
+final class Overflow implements OlderEvents {
+    private static final Logger LOG = ForeignText.logger(Feed.class);
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final long FILE_BYTES_MIN = 16 << 20;
+
+    private final String name;
+    private final LongSupplier bytesMax;
+    private volatile @Nullable Place keptFrom;
+
+    // Guarded by this.
+    private final TreeMap<Place, Chunk> chunksByEnd =
+            new TreeMap<>(Comparator.comparingLong(Place::index).thenComparingInt(Place::ordinal));
+    private final ArrayDeque<FileChannel> files = new ArrayDeque<>();
+    private final ArrayDeque<EventBlock> unwritten = new ArrayDeque<>();
+    private int unwrittenBytes;
+    private long writtenBytes;
+    private long fileBytes;
+    private boolean isClosed;
+
+    private record Chunk(FileChannel file, long offset, int length) {}
+
+    /** @param bytesMax how much of the newest events must stay */
+    Overflow(String name, LongSupplier bytesMax) {
+        this.name = name;
+        this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public synchronized void append(EventBlock block) {
+        if (isClosed) {
+            return;
+        } else if (keptFrom == null) {
+            keptFrom = block.start();
+        }
+        unwritten.add(block);
+        unwrittenBytes += block.events().length();
+        try {
+            dropOldest(bytesMax.getAsLong());
+            if (unwrittenBytes >= CHUNK_BYTES) {
+                write();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void dropOldest(long keptBytes) throws IOException {
+        while (!chunksByEnd.isEmpty()) {
+            Map.Entry<Place, Chunk> oldest = chunksByEnd.firstEntry();
+            if (writtenBytes + unwrittenBytes - oldest.getValue().length() < keptBytes) {
+                return;
+            }
+            chunksByEnd.pollFirstEntry();
+            keptFrom = oldest.getKey();
+            writtenBytes -= oldest.getValue().length();
+            if (chunksByEnd.isEmpty() || chunksByEnd.firstEntry().getValue().offset() == 0) {
+                files.remove().close();
+            }
+        }
+        while (unwritten.size() > 1
+                && unwrittenBytes - unwritten.getFirst().events().length() >= keptBytes) {
+            EventBlock oldest = unwritten.remove();
+            keptFrom = oldest.end();
+            unwrittenBytes -= oldest.events().length();
+        }
+    }
+
+    private void write() throws IOException {
+        if (files.isEmpty() || fileBytes >= Math.max(FILE_BYTES_MIN, writtenBytes / 4)) {
+            files.add(FileChannel.open(
+                    Files.createTempFile("consenso-events-", ".tmp"),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE));
+            fileBytes = 0;
+        }
+        ByteBuffer chunk = ByteBuffer.allocate(unwrittenBytes);
+        unwritten.forEach(block -> block.events().copyTo(chunk));
+        for (chunk.flip(); chunk.hasRemaining(); ) {
+            files.getLast().write(chunk, fileBytes + chunk.position());
+        }
+        chunksByEnd.put(unwritten.getLast().end(), new Chunk(files.getLast(), fileBytes, unwrittenBytes));
+        fileBytes += unwrittenBytes;
+        writtenBytes += unwrittenBytes;
+        unwritten.clear();
+        unwrittenBytes = 0;
+    }
+
+    @Override
+    public @Nullable Place keptFrom() {
+        return keptFrom;
+    }
+
+    @Override
+    public synchronized List<Bytes> read(Place from, int bytes) {
+        Place start = keptFrom;
+        if (start == null || from.isBefore(start)) {
+            return List.of();
+        }
+        Map.Entry<Place, Chunk> found = chunksByEnd.higherEntry(from);
+        if (found == null) {
+            return unwritten.stream()
+                    .filter(block -> from.isBefore(block.end()))
+                    .map(EventBlock::events)
+                    .toList();
+        }
+        try {
+            return List.of(read(found.getValue()));
+        } catch (IOException e) {
+            fail(e);
+            return List.of();
+        }
+    }
+
+    private static Bytes read(Chunk chunk) throws IOException {
+        ByteBuffer events = ByteBuffer.allocate(chunk.length());
+        while (events.hasRemaining()) {
+            if (chunk.file().read(events, chunk.offset() + events.position()) < 0) {
+                throw new EOFException("the file is too short");
+            }
+        }
+        return Bytes.wrap(events.array());
+    }
+
+    private void fail(IOException cause) {
+        LOG.warn(
+                "{}: subscribers lose events, because more than feedBytesMax came at once and a temporary file has"
+                        + " failed; raise that option, or set java.io.tmpdir to a directory with space",
+                name,
+                cause);
+        close();
+    }
+
+    /** Drops all events, also later ones. */
+    synchronized void close() {
+        isClosed = true;
+        keptFrom = null;
+        chunksByEnd.clear();
+        unwritten.clear();
+        while (!files.isEmpty()) {
+            try {
+                files.remove().close();
+            } catch (IOException e) {
+                LOG.debug("{}: cannot close a temporary file of the feed", name, e);
+            }
+        }
+    }
+}

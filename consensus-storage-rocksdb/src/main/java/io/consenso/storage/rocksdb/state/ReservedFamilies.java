@@ -1,0 +1,93 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.storage.rocksdb.state;
+
+import io.consenso.internal.disk.ReservedRows;
+import java.io.IOError;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the rows of the library in column families whose names no table, index or shadow can have. */
+final class ReservedFamilies implements ReservedRows {
+    private final Supplier<Optional<StateDatabase>> database;
+    private final Supplier<IndexedBatch> batch;
+    private final Supplier<SnapshotView> views;
+
+    /** @param database returns the open database, on any thread */
+    ReservedFamilies(
+            Supplier<Optional<StateDatabase>> database, Supplier<IndexedBatch> batch, Supplier<SnapshotView> views) {
+        this.database = database;
+        this.batch = batch;
+        this.views = views;
+    }
+
+    private static String nameOf(Family family) {
+        return switch (family) {
+            case TIMERS -> "$timers";
+            case TIMER_NAMES -> "$timer-names";
+            case EVENTS -> "$events";
+        };
+    }
+
+    @Override
+    public byte @Nullable [] get(Family family, byte[] key) {
+        return batch.get().get(nameOf(family), key);
+    }
+
+    @Override
+    public Stream<Map.Entry<byte[], byte[]>> scan(Family family, byte[] from, byte[] until) {
+        return batch.get().scan(nameOf(family), KeyRange.between(from, until));
+    }
+
+    @Override
+    public void put(Family family, byte[] key, byte @Nullable [] value) {
+        batch.get().put(nameOf(family), key, value);
+    }
+
+    @Override
+    public void save() {
+        batch.get().save();
+    }
+
+    @Override
+    public void append(Family family, byte[] key, byte[] value) {
+        database.get()
+                .orElseThrow(() -> new IOError(new IOException("the state is not open")))
+                .write(nameOf(family), List.of(new Row(key, value)));
+    }
+
+    @Override
+    public void deleteBelow(Family family, byte[] key) {
+        // From the first key each time, so that small deletions add up to one that is worth a compaction.
+        batch.get().deleteRange(nameOf(family), KeyRange.ALL.until(key));
+        save();
+    }
+
+    @Override
+    public List<Map.Entry<byte[], byte[]>> readAppended(Family family, byte[] from, int bytes) {
+        return database.get()
+                .map(open -> open.readUncached(nameOf(family), from, bytes))
+                .orElse(List.of());
+    }
+
+    @Override
+    public View view() {
+        SnapshotView view = views.get();
+        return new View() {
+            @Override
+            public Stream<Map.Entry<byte[], byte[]>> all(Family family) {
+                return view.rows(nameOf(family), KeyRange.ALL);
+            }
+
+            @Override
+            public void release() {
+                view.release();
+            }
+        };
+    }
+}
