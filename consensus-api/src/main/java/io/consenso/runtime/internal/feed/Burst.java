@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.consenso.runtime.internal.feed;
 
-import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.spi.Host;
 import java.time.Duration;
 
@@ -25,10 +24,10 @@ final class Burst {
 
     private volatile long usedAtNanos;
 
-    Burst(ReplicaContext context, Host.Lane lane, Runnable onEnd) {
-        host = context.host();
+    Burst(Host host, Host.Lane lane, long heapBytesMax, Runnable onEnd) {
+        this.host = host;
         this.lane = lane;
-        laterBytes = Math.min(LATER_BYTES_MAX, LATER_FACTOR * context.options().feedBytesMax());
+        laterBytes = Math.min(LATER_BYTES_MAX, LATER_FACTOR * heapBytesMax);
         this.onEnd = onEnd;
     }
 

@@ -6,7 +6,6 @@ import io.consenso.Bytes;
 import io.consenso.ReplicatedState;
 import io.consenso.internal.disk.ReservedRows;
 import io.consenso.runtime.ReplicaOptions;
-import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.SnapshotHeader;
 import io.consenso.runtime.proto.StoredFeed;
 import io.consenso.spi.Host;
@@ -50,14 +49,13 @@ final class EventStore {
     record Found(Place keptFrom, List<Bytes> segments, @Nullable OlderEvents older) {}
 
     /** @param lane ends a burst */
-    EventStore(ReplicaContext context, Host.Lane lane, BooleanSupplier hasReaders) {
-        ReplicaOptions options = context.options();
-        name = context.name();
+    EventStore(String name, ReplicaOptions options, Host host, Host.Lane lane, BooleanSupplier hasReaders) {
+        this.name = name;
         heapBytesMax = options.feedBytesMax();
         retentionBytes = options.feedRetentionBytes();
         retentionMillis = options.feedRetention().map(Duration::toMillis).orElse(Long.MAX_VALUE);
         this.hasReaders = hasReaders;
-        burst = new Burst(context, lane, this::dropOverflow);
+        burst = new Burst(host, lane, heapBytesMax, this::dropOverflow);
         kept = new KeptEvents(heapBytesMax);
     }
 

@@ -65,7 +65,7 @@ public final class Feed {
         this.context = context;
         this.fault = fault;
         lane = context.host().lane(context.name() + "-feed");
-        store = new EventStore(context, lane, this::hasReaders);
+        store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders);
         ancestors = new Ancestors(context.identity());
         readerUntilNanos = context.host().nanoTime();
     }

@@ -189,9 +189,11 @@ public record Environment(
         if (!machines.hasFiles() && !machines.hasEffects()) {
             return this;
         }
+        long feedBytes = 1L << (8 + 2 * random.nextInt(isSlow() ? 3 : 5));
         ReplicaOptions.Builder fitting = options.toBuilder()
                 .snapshotChunkBytes(Math.max(options.snapshotChunkBytes(), CHUNK_BYTES_MIN))
-                .feedBytesMax(1L << (8 + 2 * random.nextInt(isSlow() ? 3 : 5)));
+                .feedBytesMax(feedBytes)
+                .feedRetentionBytes(2 * feedBytes);
         if (machines.hasFiles() && !hasLongReplies() && !hasSmallLimits()) {
             fitting.snapshotEvery(16L << random.nextInt(5), 1 << 20, Duration.ofHours(1));
         }

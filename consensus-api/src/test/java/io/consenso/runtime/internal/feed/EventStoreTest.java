@@ -1,0 +1,98 @@
+// Copyright 2026 The Consenso Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.consenso.runtime.internal.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.consenso.Bytes;
+import io.consenso.internal.disk.MemoryRows;
+import io.consenso.internal.disk.ReservedRows.Family;
+import io.consenso.runtime.ReplicaOptions;
+import io.consenso.spi.Host;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EventStoreTest {
+    private final Host.Lane lane = Host.system().lane("test");
+    private final MemoryRows rows = new MemoryRows();
+
+    @AfterEach
+    void closeLane() {
+        lane.close();
+    }
+
+    /** Returns a store on disk with one event in each of the entries 1 to 100, at the time 0. */
+    private EventStore filled(ReplicaOptions.Builder options) {
+        var store = new EventStore("test", options.feedBytesMax(1_000).build(), Host.system(), lane, () -> false);
+        store.moveTo(rows);
+        for (int index = 1; index <= 100; index++) {
+            store.add(index, 0, List.of(Bytes.wrap(new byte[100])), 0);
+        }
+        return store;
+    }
+
+    private static long firstIndex(EventStore store) {
+        Place keptFrom = store.find(Place.after(0), 0).keptFrom();
+        return keptFrom.index() + keptFrom.ordinal();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50, 97})
+    void heldEventsOutliveTheRetention(int held) {
+        EventStore store = filled(ReplicaOptions.builder().feedRetentionBytes(1).feedRetention(Duration.ofMillis(1)));
+        store.published(100);
+
+        store.holdFrom(held);
+        store.dropExpired(1_000);
+        assertThat(firstIndex(store)).isBetween(held - 3L, (long) held);
+
+        store.holdFrom(Long.MAX_VALUE);
+        store.dropExpired(1_000);
+        assertThat(firstIndex(store)).isEqualTo(101);
+        assertThat(rows.view().all(Family.EVENTS)).isEmpty();
+    }
+
+    @Test
+    void noEventIsDroppedBeforeItIsPublished() {
+        EventStore store = filled(ReplicaOptions.builder().feedRetention(Duration.ofMillis(1)));
+        store.published(20);
+
+        store.dropExpired(1_000);
+
+        assertThat(firstIndex(store)).isEqualTo(21);
+    }
+
+    @Test
+    void aReadNeverSkipsRowsThatHaveGoneMeanwhile() {
+        EventStore store = filled(ReplicaOptions.builder().feedRetentionBytes(1_000));
+        OlderEvents older = store.find(Place.after(0), 100).older();
+        assertThat(older.read(Place.after(0), 100)).isNotEmpty();
+
+        store.published(100);
+        store.dropExpired(0);
+
+        assertThat(older.read(Place.after(0), 100)).isEmpty();
+    }
+
+    @Test
+    void anOverflowKeepsTheNewestBlocksAcrossItsFiles() {
+        var overflow = new Overflow("test", () -> 20L << 20);
+        for (int index = 1; index <= 50; index++) {
+            byte[] events = new byte[1 << 20];
+            events[events.length - 1] = (byte) index;
+            overflow.append(new EventBlock(Place.after(index - 1), Place.after(index), Bytes.wrap(events), 0, 0));
+        }
+
+        assertThat(overflow.keptFrom()).isEqualTo(Place.after(30));
+        assertThat(overflow.read(Place.after(29), 1)).isEmpty();
+        for (int index = 31; index <= 50; index++) {
+            assertThat(overflow.read(Place.after(index - 1), 1).get(0).get((1 << 20) - 1))
+                    .isEqualTo((byte) index);
+        }
+        overflow.close();
+    }
+}
