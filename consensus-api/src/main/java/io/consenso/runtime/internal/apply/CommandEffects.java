@@ -57,7 +57,12 @@ final class CommandEffects implements Effects {
     private boolean hasTimers;
 
     CommandEffects(
-            Host host, ReplicationStyle replication, Feed feed, Outcomes outcomes, Timers timers, LongSupplier logMillis) {
+            Host host,
+            ReplicationStyle replication,
+            Feed feed,
+            Outcomes outcomes,
+            Timers timers,
+            LongSupplier logMillis) {
         this.host = host;
         this.timers = timers;
         this.logMillis = logMillis;

@@ -68,7 +68,12 @@ public final class StateCheck {
         void fault(Throwable cause);
     }
 
-    StateCheck(ReplicaContext context, ReplicatedState machine, Optional<Views> views, @Nullable CommandEffects effects, Events events) {
+    StateCheck(
+            ReplicaContext context,
+            ReplicatedState machine,
+            Optional<Views> views,
+            @Nullable CommandEffects effects,
+            Events events) {
         this.context = context;
         this.machine = machine;
         this.views = views;

@@ -82,7 +82,10 @@ final class DiskEvents implements OlderEvents {
         rows.append(Family.EVENTS, key, value);
         Run added = new Run(block.end(), value.length, checksum(key, value), block.firstMillis(), block.lastMillis());
         Run last = runs.peekLast();
-        runs.add(last == null || isComplete(last, added) ? added : runs.removeLast().and(added));
+        runs.add(
+                last == null || isComplete(last, added)
+                        ? added
+                        : runs.removeLast().and(added));
         bytes.addAndGet(value.length);
         if (last == null) {
             beginAt(block.start());
@@ -125,8 +128,8 @@ final class DiskEvents implements OlderEvents {
 
     /** The rows may be dropped or replaced meanwhile, so only their keys prove that no event is missing. */
     @Override
-    public List<Bytes> read(Place from, int wanted) {
-        List<Bytes> blocks = new ArrayList<>();
+    public List<Part> read(Place from, int wanted) {
+        List<Part> blocks = new ArrayList<>();
         Place next = from;
         for (Map.Entry<byte[], byte[]> row : rows.readAppended(Family.EVENTS, firstKeyBeyond(from), wanted)) {
             ByteBuffer key = ByteBuffer.wrap(row.getKey());
@@ -134,7 +137,7 @@ final class DiskEvents implements OlderEvents {
             if (next.isBefore(new Place(key.getLong(), key.getInt()))) {
                 break;
             }
-            blocks.add(Bytes.wrap(row.getValue()));
+            blocks.add(new Part(Bytes.wrap(row.getValue()), end));
             next = end;
         }
         return blocks;

@@ -46,7 +46,8 @@ final class EventStore {
      * @param segments the events in the heap, if they begin early enough
      * @param older otherwise, what has the events
      */
-    record Found(Place keptFrom, List<Bytes> segments, @Nullable OlderEvents older) {}
+    record Found(
+            Place keptFrom, List<Bytes> segments, @Nullable OlderEvents older) {}
 
     /** @param lane ends a burst */
     EventStore(String name, ReplicaOptions options, Host host, Host.Lane lane, BooleanSupplier hasReaders) {

@@ -40,6 +40,7 @@ public final class Feed {
     private final Host.Lane lane;
     private final EventStore store;
     private final Ancestors ancestors;
+    private final PagesAhead ahead;
 
     // Apply lane only.
     private boolean hasNews;
@@ -67,6 +68,7 @@ public final class Feed {
         lane = context.host().lane(context.name() + "-feed");
         store = new EventStore(context.name(), context.options(), context.host(), lane, this::hasReaders);
         ancestors = new Ancestors(context.identity());
+        ahead = new PagesAhead(context.host(), lane);
         readerUntilNanos = context.host().nanoTime();
     }
 
@@ -151,6 +153,7 @@ public final class Feed {
     public void restore(SnapshotHeader header, long index, @Nullable ReservedRows rows) {
         store.restore(header, index, rows);
         ancestors.restore(header, index);
+        ahead.clear();
         hasNews = true;
     }
 
@@ -221,23 +224,24 @@ public final class Feed {
     }
 
     private void answer(Request request, boolean mayBeEmpty) {
+        // First, because a replica knows its history before it publishes an event of it.
+        long published = published();
         Optional<GroupIdentity> own = context.identity().get();
         Optional<GroupIdentity> foreign =
                 own.flatMap(known -> request.from().history().filter(known::differsFrom));
-        long published = published();
         Place from = Place.of(request.from());
         EventStore.Found found = store.find(from, request.bytesMax());
         OlderEvents older = found.older();
         if (foreign.isPresent() && published < context.identity().backupIndex()) {
             // The ancestors come with the snapshot.
-            complete(request, List.of(), published, request.from().history(), mayBeEmpty);
+            complete(request, new FeedPage(Bytes.EMPTY, request.from()), mayBeEmpty);
         } else if (foreign.isPresent()) {
             changeHistory(request, ancestors.sharedEnd(foreign.get()), found.keptFrom());
         } else if (from.isBefore(found.keptFrom())) {
             lose(request, found.keptFrom());
         } else if (older == null || from.index() > published) {
-            complete(request, found.segments(), published, own.or(request.from()::history), mayBeEmpty);
-        } else {
+            complete(request, page(request, found.segments(), published), mayBeEmpty);
+        } else if (!answerWith(ahead.take(from), request, mayBeEmpty)) {
             onDiskLane(() -> answerFrom(older, request, mayBeEmpty));
         }
     }
@@ -252,7 +256,8 @@ public final class Feed {
             lose(request, sharedEnd.orElse(keptFrom));
         } else {
             request.page()
-                    .complete(new FeedPage(Bytes.EMPTY, from.in(context.identity().get())));
+                    .complete(
+                            new FeedPage(Bytes.EMPTY, from.in(context.identity().get())));
         }
     }
 
@@ -279,17 +284,12 @@ public final class Feed {
             return;
         }
         Place from = Place.of(request.from());
-        long published = published();
-        List<Bytes> blocks;
         try {
-            // A page then ends with a block, so the next one does not read that block again.
-            blocks = older.read(from, request.bytesMax() / 2);
+            if (answerWith(older.read(from, ahead.bytesToRead(request.bytesMax())), request, mayBeEmpty)) {
+                return;
+            }
         } catch (IOError e) {
             fault.accept(e);
-            return;
-        }
-        if (!blocks.isEmpty()) {
-            complete(request, blocks, published, context.identity().get().or(request.from()::history), mayBeEmpty);
             return;
         }
         Place keptFrom = store.find(from, 0).keptFrom();
@@ -302,16 +302,27 @@ public final class Feed {
         }
     }
 
-    private static void complete(
-            Request request, List<Bytes> segments, long published, Optional<GroupIdentity> history, boolean mayBeEmpty) {
-        FeedPage page = page(segments, Place.of(request.from()), published, request.bytesMax(), history);
+    /** Returns false if there are no parts. */
+    private boolean answerWith(List<OlderEvents.Part> parts, Request request, boolean mayBeEmpty) {
+        if (parts.isEmpty()) {
+            return false;
+        }
+        FeedPage page =
+                page(request, parts.stream().map(OlderEvents.Part::events).toList(), published());
+        ahead.put(Place.of(page.next()), parts, request.bytesMax());
+        complete(request, page, mayBeEmpty);
+        return true;
+    }
+
+    private static void complete(Request request, FeedPage page, boolean mayBeEmpty) {
         if (mayBeEmpty || !page.events().isEmpty()) {
             request.page().complete(page);
         }
     }
 
-    private static FeedPage page(
-            List<Bytes> segments, Place from, long published, int bytesMax, Optional<GroupIdentity> history) {
+    private FeedPage page(Request request, List<Bytes> segments, long published) {
+        Place from = Place.of(request.from());
+        int bytesMax = request.bytesMax();
         List<Bytes> parts = new ArrayList<>();
         Place next = from;
         int bytes = 0;
@@ -336,6 +347,12 @@ public final class Feed {
                 break;
             }
         }
+        // The replica may just have learned that the position is of another history. The next request finds that.
+        Optional<GroupIdentity> asked = request.from().history();
+        Optional<GroupIdentity> history = context.identity()
+                .get()
+                .filter(own -> asked.filter(own::differsFrom).isEmpty())
+                .or(() -> asked);
         return new FeedPage(parts.size() == 1 ? parts.get(0) : Bytes.concat(parts), next.in(history));
     }
 

@@ -114,9 +114,10 @@ final class KeptEvents {
 
     StoredFeed.Builder capture() {
         StoredFeed.Builder stored = StoredFeed.newBuilder().setKeptFrom(keptFrom.stored());
-        segments.forEach(segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length))
-                .addSegmentMillis(segment.firstMillis)
-                .addSegmentMillis(segment.lastMillis));
+        segments.forEach(
+                segment -> stored.addSegments(UnsafeByteOperations.unsafeWrap(segment.array, 0, segment.length))
+                        .addSegmentMillis(segment.firstMillis)
+                        .addSegmentMillis(segment.lastMillis));
         return stored;
     }
 

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The events that directly precede the {@link KeptEvents}. The apply lane appends, and any thread reads. */
 interface OlderEvents {
+    /** Consecutive events, and the place after the last one. */
+    record Part(Bytes events, Place end) {}
+
     /** Adds the events that leave the heap next. */
     void append(EventBlock block);
 
@@ -19,5 +22,5 @@ interface OlderEvents {
      * Returns consecutive events that begin at this place or earlier, and reach beyond it; about this size, if there are so
      * many. Returns none if they are gone, or are being replaced. Waits for the disk.
      */
-    List<Bytes> read(Place from, int bytes);
+    List<Part> read(Place from, int bytes);
 }

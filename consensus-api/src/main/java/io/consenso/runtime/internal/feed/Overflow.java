@@ -117,7 +117,7 @@ final class Overflow implements OlderEvents {
     }
 
     @Override
-    public synchronized List<Bytes> read(Place from, int bytes) {
+    public synchronized List<Part> read(Place from, int bytes) {
         Place start = keptFrom;
         if (start == null || from.isBefore(start)) {
             return List.of();
@@ -126,11 +126,11 @@ final class Overflow implements OlderEvents {
         if (found == null) {
             return unwritten.stream()
                     .filter(block -> from.isBefore(block.end()))
-                    .map(EventBlock::events)
+                    .map(block -> new Part(block.events(), block.end()))
                     .toList();
         }
         try {
-            return List.of(read(found.getValue()));
+            return List.of(new Part(read(found.getValue()), found.getKey()));
         } catch (IOException e) {
             fail(e);
             return List.of();

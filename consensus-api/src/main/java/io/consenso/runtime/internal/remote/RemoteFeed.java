@@ -10,6 +10,7 @@ import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.proto.ClientReply;
 import io.consenso.runtime.proto.FeedReply;
 import io.consenso.runtime.proto.FeedRequest;
+import io.consenso.spi.MemoryBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,10 @@ import java.util.function.Function;
 
 /** Answers the requests of remote subscribers. Each asks for one page at a time, so a replica keeps no state for it. */
 record RemoteFeed(ReplicaContext context, ServedReplica replica) {
-    private static final int PAGE_BYTES_MAX = 256 << 10;
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /** If memory allows it. Under load, a round trip takes as long as a batch of commands, and a reader must gain on them. */
+    private static final int PAGE_BYTES_MAX = 1 << 20;
 
     /** A request of a disconnected client counts against the limit at most this long. */
     private static final long WAIT_MILLIS_MAX = 5_000;
@@ -29,7 +33,9 @@ record RemoteFeed(ReplicaContext context, ServedReplica replica) {
         }
         long waitMillis = Math.min(WAIT_MILLIS_MAX, Integer.toUnsignedLong(request.getWaitMillis()));
         long untilNanos = context.host().nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        int bytesMax = Math.min(PAGE_BYTES_MAX, context.transport().frameBytesMax() / 2);
+        long spareBytes = context.node().budget().bytesMax(MemoryBudget.Use.CLIENT_OUTPUT) / 8;
+        int pageBytes = (int) Math.max(PAGE_BYTES, Math.min(PAGE_BYTES_MAX, spareBytes));
+        int bytesMax = Math.min(pageBytes, context.transport().frameBytesMax() / 2);
         return replica.readFeed(Place.decode(request.getFrom()), bytesMax, untilNanos)
                 .handle((page, failure) -> {
                     if (failure instanceof EventsLostException lost) {

@@ -48,7 +48,8 @@ final class DiskTimers implements TimerStore {
      * @param stored the timer on disk
      * @param timer the one that replaces it
      */
-    private record Change(@Nullable TimerKey stored, @Nullable Timer timer, long bytes) {}
+    private record Change(
+            @Nullable TimerKey stored, @Nullable Timer timer, long bytes) {}
 
     /** Reads nothing yet, because the files of a snapshot open after its header is restored. */
     DiskTimers(ReservedRows rows, StoredDiskTimers stored) {

@@ -36,7 +36,8 @@ record TimerKey(Timer.Kind kind, long due, long number) implements Comparable<Ti
         byte[] name = timer.name().getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(
                 Long.BYTES + Integer.BYTES + name.length + timer.command().length());
-        timer.command().copyTo(out.putLong(timer.leaseNanos()).putInt(name.length).put(name));
+        timer.command()
+                .copyTo(out.putLong(timer.leaseNanos()).putInt(name.length).put(name));
         return out.array();
     }
 

@@ -90,7 +90,7 @@ class EventStoreTest {
         assertThat(overflow.keptFrom()).isEqualTo(Place.after(30));
         assertThat(overflow.read(Place.after(29), 1)).isEmpty();
         for (int index = 31; index <= 50; index++) {
-            assertThat(overflow.read(Place.after(index - 1), 1).get(0).get((1 << 20) - 1))
+            assertThat(overflow.read(Place.after(index - 1), 1).get(0).events().get((1 << 20) - 1))
                     .isEqualTo((byte) index);
         }
         overflow.close();

@@ -108,8 +108,8 @@ class DiskEffectsTest extends RemindersTest {
         Recorder waiting = subscribe(away, EventPosition.FIRST);
         simulation.network().isolate(away);
         emit(leader, 5_000, 5_200);
-        IntStream.range(0, 5).forEach(i -> assertThat(execute(leader, "cancel replaced" + i))
-                .isEqualTo("true"));
+        IntStream.range(0, 5)
+                .forEach(i -> assertThat(execute(leader, "cancel replaced" + i)).isEqualTo("true"));
         execute(leader, "plan t 1500 60000 200");
         execute(leader, "lease last 90000");
         assertThatThrownBy(() -> execute(leader, "fail cancel t7")).hasMessage("true");
@@ -232,7 +232,8 @@ class DiskEffectsTest extends RemindersTest {
         emit(only, 1_000, 1_100);
         run(1_000);
 
-        List<String> rest = subscribe(only, subscribe(only, EventPosition.FIRST).lost().oldest()).texts;
+        List<String> rest =
+                subscribe(only, subscribe(only, EventPosition.FIRST).lost().oldest()).texts;
 
         assertThat(rest).hasSizeBetween(200, 260).isEqualTo(numbers(1_100 - rest.size(), 1_100));
         assertThat(metric(only, Metric.FEED_BYTES)).isBetween(20_000.0, 28_000.0);
@@ -252,7 +253,8 @@ class DiskEffectsTest extends RemindersTest {
 
         run(50_000);
         execute(only, "nothing");
-        Recorder rest = subscribe(only, subscribe(only, EventPosition.FIRST).lost().oldest());
+        Recorder rest =
+                subscribe(only, subscribe(only, EventPosition.FIRST).lost().oldest());
         assertThat(rest.texts).hasSizeBetween(100, 110).isEqualTo(numbers(200 - rest.texts.size(), 200));
 
         run(60_000);

@@ -10,11 +10,11 @@ import io.consenso.EventsLostException;
 import io.consenso.FeedEvent;
 import io.consenso.GroupCalls;
 import io.consenso.PeerId;
-import io.consenso.client.StateDigest;
 import io.consenso.StateMachine;
 import io.consenso.WaitingTimer;
 import io.consenso.client.Client;
 import io.consenso.client.ClientOptions;
+import io.consenso.client.StateDigest;
 import io.consenso.internal.metrics.Metric;
 import io.consenso.internal.metrics.ReplicaFigures;
 import io.consenso.runtime.Backup;
@@ -133,7 +133,8 @@ abstract class RemindersTest extends ClusterTest<StateMachine> {
             SimulatedNode process = node(REMOTE);
             process.start();
             run(1);
-            process.run(() -> client = Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()));
+            process.run(
+                    () -> client = Client.open(process.transport(), GROUP, ClientOptions.defaults(), process.host()));
             run(1);
         }
         return client;
@@ -166,7 +167,8 @@ abstract class RemindersTest extends ClusterTest<StateMachine> {
         List<WaitingTimer> all = new ArrayList<>();
         while (true) {
             String after = all.isEmpty() ? null : all.get(all.size() - 1).name();
-            List<WaitingTimer> page = cluster.await(node(peer).call(() -> replica(peer).timers(prefix, after)), SOON);
+            List<WaitingTimer> page =
+                    cluster.await(node(peer).call(() -> replica(peer).timers(prefix, after)), SOON);
             assertThat(page).hasSizeLessThanOrEqualTo(256);
             if (page.isEmpty()) {
                 return all;
