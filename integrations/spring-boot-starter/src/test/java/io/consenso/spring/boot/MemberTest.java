@@ -382,6 +382,23 @@ class MemberTest {
         }
     }
 
+    @Test
+    void propertiesSetTheRetentionOfTheFeed() {
+        try (var context = apps.start(
+                Tally.class,
+                SeenOptions.class,
+                alone(),
+                "consenso.replica.feed-retention=7d",
+                "consenso.replica.feed-retention-bytes=20GB")) {
+            assertThat(context.getBean(SeenOptions.class).byGroup.values())
+                    .isNotEmpty()
+                    .allSatisfy(options -> {
+                        assertThat(options.feedRetention()).contains(Duration.ofDays(7));
+                        assertThat(options.feedRetentionBytes()).isEqualTo(20L << 30);
+                    });
+        }
+    }
+
     static class OnlySchema {
         // tag::schema[]
         @Bean
