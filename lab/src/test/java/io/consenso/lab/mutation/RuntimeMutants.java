@@ -39,6 +39,7 @@ final class RuntimeMutants {
                         CountingMutants.all(),
                         RepairMutants.all(),
                         DirectoryMutants.all(),
+                        EffectsMutants.all(),
                         MembershipMutants.runtime(),
                         OperationMutants.all())
                 .flatMap(List::stream)
