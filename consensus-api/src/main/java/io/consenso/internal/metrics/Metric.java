@@ -8,6 +8,7 @@ package io.consenso.internal.metrics;
  */
 public enum Metric {
     STATE_BYTES(Kind.GAUGE, "state.bytes", "The size of the state in RocksDB, or else of the newest snapshot"),
+    CONSUMER_LAG(Kind.GAUGE, "consumer.lag", "Log entries from the slowest named consumer to the newest event"),
     REJECTIONS(Kind.COUNTER, "rejections", "Commands whose callers this replica has told of a rejection"),
     REFUSALS(Kind.COUNTER, "refusals", "Requests that this replica has refused at once"),
     TIMERS(Kind.GAUGE, "timers", "Timers that have not fired, with those of leases"),

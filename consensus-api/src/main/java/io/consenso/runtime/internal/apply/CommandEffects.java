@@ -66,6 +66,11 @@ final class CommandEffects implements Effects {
         timers.beginEntry(lease);
     }
 
+    /** Returns how many events the current entry has emitted. */
+    int eventCount() {
+        return eventCount;
+    }
+
     /** Allows effects on this thread until {@link #end}. */
     void begin() {
         caller = Thread.currentThread();

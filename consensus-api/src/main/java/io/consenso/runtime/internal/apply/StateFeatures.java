@@ -9,6 +9,7 @@ import io.consenso.ReplicatedState;
 import io.consenso.ViewableState;
 import io.consenso.runtime.internal.digest.Outcomes;
 import io.consenso.runtime.internal.digest.RunningDigest;
+import io.consenso.runtime.internal.feed.Consumers;
 import io.consenso.runtime.internal.feed.Feed;
 import io.consenso.runtime.internal.node.ReplicaContext;
 import io.consenso.runtime.internal.time.GroupTime;
@@ -27,6 +28,7 @@ public final class StateFeatures {
     private final StateCheck check;
     private final GroupTime time;
     private final Migrations migrations;
+    private final Consumers consumers;
 
     /** Attaches the effects to the state, if it is an {@link EffectSource}. */
     StateFeatures(
@@ -49,6 +51,7 @@ public final class StateFeatures {
                 || state.feature(DiskState.class).isPresent();
         check = new StateCheck(context, state, views, events);
         this.time = time;
+        consumers = new Consumers(context, feed());
         try {
             migrations = new Migrations(context, replication, outcomes, effects);
         } catch (Throwable t) {
@@ -92,6 +95,10 @@ public final class StateFeatures {
     /** Returns the change feed, if the state machine has effects. */
     public Optional<Feed> feed() {
         return effects == null ? Optional.empty() : Optional.of(effects.feed());
+    }
+
+    public Consumers consumers() {
+        return consumers;
     }
 
     public boolean hasViews() {
@@ -141,6 +148,7 @@ public final class StateFeatures {
     void stop(ConsensusException.Halted reason) {
         check.cancel();
         time.stop();
+        consumers.stop(reason);
         outdateViews();
         feed().ifPresent(feed -> feed.stop(reason));
     }

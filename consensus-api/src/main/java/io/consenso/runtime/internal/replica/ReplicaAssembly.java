@@ -252,6 +252,8 @@ final class ReplicaAssembly {
             return false;
         }
         virtualCallers.submitWaiting();
+        // First, so that the last positions enter the log before the hand-over.
+        apply.features().consumers().stop(ReplicaContext.closedFault());
         var unused = loop.resign();
         return true;
     }
@@ -330,6 +332,7 @@ final class ReplicaAssembly {
         clients.ifPresent(ClientServer::close);
         context.node().log().awaitWritten();
         subscriptions.ifPresent(open -> open.close(ReplicaContext.closedFault(), wait));
+        apply.features().consumers().close(wait);
         context.callbacks().beginClose(wait);
     }
 

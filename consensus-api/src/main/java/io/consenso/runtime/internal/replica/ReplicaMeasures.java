@@ -38,6 +38,8 @@ final class ReplicaMeasures extends ReplicaFigures {
                         .map(SnapshotStore.Stored::length)
                         .orElse(0L)
                         .doubleValue();
+            case CONSUMER_LAG ->
+                (double) parts.apply.features().consumers().positions().lag();
             case REJECTIONS -> counts.rejections().doubleValue();
             case REFUSALS -> counts.refusals().doubleValue();
             case TIMERS -> (double) parts.apply.features().time().timers().count();

@@ -32,6 +32,9 @@ public enum Format {
     /** Entries and snapshots carry the lease clock, and snapshots the timers that count on it. */
     LEASE_TIMERS(4, options -> true),
 
+    /** Entries and snapshots carry the positions of named consumers. */
+    CONSUMERS(4, options -> true),
+
     /** Entries end with the outcomes of earlier ones. The digest covers what a call leaves behind, in any order. */
     SEALS(4, options -> true),
 
