@@ -10,6 +10,7 @@ import io.consenso.engine.Engine;
 import io.consenso.engine.Progress;
 import io.consenso.runtime.internal.apply.ApplyLane;
 import io.consenso.runtime.internal.digest.Seals;
+import io.consenso.runtime.internal.feed.PendingChanges;
 import io.consenso.runtime.internal.log.GroupSetup;
 import io.consenso.runtime.internal.log.LogTail;
 import io.consenso.runtime.internal.member.IdentityProposal;
@@ -22,7 +23,8 @@ import java.util.Optional;
 
 /**
  * Proposes the entries without commands that a leader owes its group: a higher version, the identity, the time for due
- * timers, checks of the state, the parts of a migration, and empty ones for a peer that repairs its log. Loop lane only.
+ * timers, checks of the state, the positions of consumers, the parts of a migration, and empty ones for a peer that repairs
+ * its log. Loop lane only.
  */
 final class GroupEntries implements Duty {
     private final GroupSetup<?> setup;
@@ -35,6 +37,7 @@ final class GroupEntries implements Duty {
     private final MigrationTurn migration;
     private final Seals seals;
     private final IdleSeal idleSeal;
+    private final PendingChanges consumers;
 
     private boolean delaysCommands;
     private boolean isConsulted;
@@ -57,6 +60,7 @@ final class GroupEntries implements Duty {
         identity = new IdentityProposal(context);
         migration = new MigrationTurn(context, tail, apply, ordering);
         seals = apply.features().outcomes().seals();
+        consumers = apply.features().consumers().pending();
         idleSeal = new IdleSeal(tail, apply, ordering, context.options().replyAfterSeal());
     }
 
@@ -104,7 +108,7 @@ final class GroupEntries implements Duty {
         isCheckWanted = true;
     }
 
-    /** Appends the empty entries that timers, a check or a peer need. */
+    /** Appends the empty entries that timers, a check, consumers or a peer need. */
     void afterCommands(Engine<?> engine) {
         // An entry that is not applied yet may fire the timer. If it does not, the apply lane wakes the loop again.
         if (isCheckWanted && !ordering.isHeld()) {
@@ -112,6 +116,10 @@ final class GroupEntries implements Duty {
             ordering.proposeTick(engine, true);
         } else if (apply.appliedIndex() >= tail.lastIndex() && isTickDue() && !ordering.isHeld()) {
             ordering.proposeTick(engine, false);
+        }
+        // An entry would outdate the part of a migration that is being planned.
+        if (consumers.isDue() && !ordering.isHeld()) {
+            consumers.take().forEach(changes -> ordering.proposeConsumers(engine, changes));
         }
         for (long i = supplier.takeMissingEntries(tail.lastIndex()); i > 0; i--) {
             ordering.proposeEmpty(engine);
@@ -132,7 +140,7 @@ final class GroupEntries implements Duty {
     /** A leader is idle after a run that has proposed all entries that are due. */
     @Override
     public State state(Progress progress) {
-        if (progress.role() == Role.LEADER && (versions.awaitsReplay() || ordering.owesLeaseStamp())) {
+        if (progress.role() == Role.LEADER && (versions.awaitsReplay() || ordering.owesLeaseStamp() || consumers.isDue())) {
             return State.BUSY;
         } else if (migration.isActive()) {
             return State.WATCHING;

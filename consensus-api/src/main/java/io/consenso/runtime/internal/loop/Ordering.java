@@ -24,6 +24,7 @@ import io.consenso.runtime.internal.time.LeaseStamps;
 import io.consenso.runtime.internal.wire.CommandBlock;
 import io.consenso.runtime.internal.wire.EntryCodec;
 import io.consenso.runtime.internal.wire.Work;
+import io.consenso.runtime.proto.ConsumerChange;
 import io.consenso.spi.Entry;
 import io.consenso.spi.MalformedFrameException;
 import io.consenso.spi.MemoryBudget;
@@ -267,6 +268,13 @@ public final class Ordering {
     /** Proposes an entry that has only the time, and may ask for a check of the state. */
     void proposeTick(Engine<?> engine, boolean isCheck) {
         propose(engine, EntryCodec.encodeTick(setup.style(), stamp(), random.nextLong(), isCheck, leases.next()));
+    }
+
+    /** Proposes changes of named consumers. They take outcomes along, because a series of them delays the idle seal. */
+    void proposeConsumers(Engine<?> engine, List<ConsumerChange> changes) {
+        // An entry that is not in the log yet has earlier outcomes.
+        Bytes seal = isDrained() ? seals.take(apply.appliedIndex()) : Bytes.EMPTY;
+        propose(engine, EntryCodec.encodeConsumers(setup.style(), random.nextLong(), changes, seal, leases.next()));
     }
 
     /** Returns whether the lease timers wait for an entry of this leader. */

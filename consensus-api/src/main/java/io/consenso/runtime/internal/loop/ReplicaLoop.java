@@ -132,6 +132,7 @@ public final class ReplicaLoop<M> {
         isMember = current::isMember;
         groupEntries = new GroupEntries(context, setup, tail, apply, ordering, supplier);
         idleSeal = groupEntries.idleSeal();
+        apply.features().consumers().pending().onDue(wake);
         SnapshotTransfer fetches = snapshots.transfer();
         operations = new Operations(
                 context,
@@ -334,6 +335,7 @@ public final class ReplicaLoop<M> {
     private void followLeader(Progress before, Progress progress) {
         context.callbacks().announce(before, progress);
         pacing.follow(before, progress);
+        apply.features().consumers().setLeadership(progress.role() == Role.LEADER ? progress.epoch() : 0);
         if (!before.leader().equals(progress.leader()) || before.epoch() != progress.epoch()) {
             ordering.leaderChanged();
             forwarder.leaderChanged();

@@ -7,6 +7,7 @@ import io.consenso.ConsensusException;
 import io.consenso.Divergence;
 import io.consenso.EventPosition;
 import io.consenso.FeedEvent;
+import io.consenso.FeedHandler;
 import io.consenso.ForeignText;
 import io.consenso.GroupIdentity;
 import io.consenso.GroupPosition;
@@ -151,6 +152,18 @@ public final class RunningReplica implements ServedReplica {
 
     public Flow.Publisher<FeedEvent<Bytes>> events(EventPosition from) {
         return reads.events(from);
+    }
+
+    public void consume(String name, FeedHandler<Bytes> handler) {
+        if (setup.kind().hasState()) {
+            Surroundings.runOnPlatformThread(
+                    context.host(), () -> apply.features().consumers().add(name, handler));
+        }
+    }
+
+    @Override
+    public CompletableFuture<String> removeConsumer(String name) {
+        return apply.features().consumers().remove(name);
     }
 
     @Override
